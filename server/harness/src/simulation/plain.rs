@@ -216,13 +216,23 @@ impl PlainClient {
             reference.lock().begin_attempt(write);
         }
         let sent_after = reference.lock().last_index();
+        let lease_returns = reference.lock().lease_returns;
         let answer = sent.exchange(node, within).await;
         let mut reference = reference.lock();
         let meaning = match &answer {
             Err(NoAnswer::NotSent) => Meaning::Refused,
             Err(NoAnswer::MaybeSent) => Meaning::Unknown,
             Ok(answer) => {
-                let exchange = Exchange { plan, reference: &reference, request, sent, sent_after, answer };
+                let all_had_leases = plan.has_leases && !reference.lacked_leases_since(lease_returns);
+                let exchange = Exchange {
+                    plan,
+                    reference: &reference,
+                    request,
+                    sent,
+                    sent_after,
+                    all_had_leases,
+                    answer,
+                };
                 match exchange.judge() {
                     Ok(meaning) => meaning,
                     Err(why) => {

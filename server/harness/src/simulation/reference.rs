@@ -46,14 +46,18 @@ pub(super) struct Reference {
     attempts: BTreeMap<Write, u64>,
     /// For each node: the last entry of the newest snapshot from which it has restored its store.
     restored: BTreeMap<MachineId, u64>,
+    /// For each node: the last entry that it has taken for older than one of its processes.
+    backlog_ends: BTreeMap<MachineId, u64>,
     /// The greatest size that the store has had.
     size_max: u64,
     limits: Limits,
     quota_bytes: u64,
     /// The lowest quota that a node has had.
     quota_bytes_min: u64,
-    /// Whether every node has always had leases.
-    pub(super) all_have_leases: bool,
+    /// The machines on which the operator has switched leases off.
+    without_leases: BTreeSet<usize>,
+    /// How often the operator has switched them on again on a machine.
+    pub(super) lease_returns: u64,
     clocks_keep_time: bool,
 }
 
@@ -79,11 +83,13 @@ impl SharedReference {
             log: BTreeMap::new(),
             attempts: BTreeMap::new(),
             restored: BTreeMap::new(),
+            backlog_ends: BTreeMap::new(),
             size_max: 0,
             limits: plan.limits,
             quota_bytes: plan.quota_bytes,
             quota_bytes_min: plan.quota_bytes,
-            all_have_leases: plan.has_leases,
+            without_leases: BTreeSet::new(),
+            lease_returns: 0,
             clocks_keep_time: !plan.has_fault(SimulatedFault::upsets_a_clock),
         })))
     }
@@ -141,6 +147,10 @@ impl Reference {
                 let newest = self.restored.entry(node).or_default();
                 *newest = index.0.max(*newest);
                 index.0
+            }
+            StoreStep::Backlog(end) => {
+                self.backlog_ends.insert(node, end.0.max(self.backlog_end(node)));
+                return;
             }
         };
         let problem = match (step, self.log.get(&index)) {
@@ -219,10 +229,25 @@ impl Reference {
             && earlier.iter().any(|version| version.value == last.value)
     }
 
-    /// Allows the refusals of a node with these settings.
-    pub(super) fn allow(&mut self, tuning: Tuning) {
+    /// Notes the settings of the next process on a machine that is off.
+    pub(super) fn note_tuning(&mut self, machine: usize, tuning: Tuning) {
         self.quota_bytes_min = self.quota_bytes_min.min(tuning.quota_bytes);
-        self.all_have_leases &= tuning.has_leases;
+        if !tuning.has_leases {
+            self.without_leases.insert(machine);
+        } else if self.without_leases.remove(&machine) {
+            self.lease_returns += 1;
+        }
+    }
+
+    /// Whether leases were switched off on any machine at any time since `lease_returns` had this value.
+    pub(super) fn lacked_leases_since(&self, lease_returns: u64) -> bool {
+        !self.without_leases.is_empty() || self.lease_returns > lease_returns
+    }
+
+    /// The last entry that this node may keep from a watcher of new changes. It is committed, but slow stores may not
+    /// have applied it yet.
+    pub(super) fn backlog_end(&self, node: MachineId) -> u64 {
+        self.backlog_ends.get(&node).copied().unwrap_or(0)
     }
 
     /// Notes that a client sends this write once more.
@@ -311,6 +336,22 @@ impl Reference {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_rollout_without_leases_excuses_only_the_requests_that_overlap_it() {
+        let plan = SimulationPlan { has_leases: true, ..SimulationPlan::draw(0) };
+        let usual = Tuning::usual(&plan);
+        let reference = SharedReference::new(&plan);
+        let mut reference = reference.lock();
+        let before = reference.lease_returns;
+        assert!(!reference.lacked_leases_since(before));
+        reference.note_tuning(1, Tuning { has_leases: false, ..usual });
+        reference.note_tuning(0, usual);
+        assert!(reference.lacked_leases_since(reference.lease_returns));
+        reference.note_tuning(1, usual);
+        assert!(reference.lacked_leases_since(before));
+        assert!(!reference.lacked_leases_since(reference.lease_returns));
+    }
 
     #[test]
     fn nodes_that_differ_and_writes_that_nobody_wanted_are_problems() {

@@ -43,6 +43,8 @@ struct Stream {
     node: MachineId,
     /// Whether the watcher has named an index that the log did not have, or an id that is no index.
     is_foreign: bool,
+    /// Whether the watcher has named no index.
+    wants_only_new: bool,
 }
 
 impl SharedPosition {
@@ -126,7 +128,7 @@ impl Watcher {
         }
         let Ok(answer) = request.open(node).await else { return Ok(()) };
         if answer.response.status() == 200 {
-            return self.read(Stream { node, is_foreign }, answer).await;
+            return self.read(Stream { node, is_foreign, wants_only_new: after.is_none() }, answer).await;
         }
         let Ok(answer) = answer.whole().await else { return Ok(()) };
         match (answer.status().as_u16(), json_of(&answer)["code"].as_str().unwrap_or_default()) {
@@ -184,11 +186,14 @@ impl Position {
         };
         let next = self.next_change(reference);
         let data: Value = serde_json::from_str(field(event, "data:").unwrap_or("null"))?;
+        let backlog_end = reference.backlog_end(stream.node);
+        let committed = reference.last_index().max(backlog_end);
         match (field(event, "event:"), self.after) {
             (Some("lagged"), _) if stream.is_foreign => {}
+            (Some("lagged"), Some(after)) if stream.wants_only_new && after < id && id <= backlog_end => {}
             (Some("lagged"), Some(after)) => {
                 ensure!(reference.may_lack_changes_after(stream.node, after), "it lags without a reason");
-                ensure!(after < id && id <= reference.last_index(), "it lags, and goes on after index {id}");
+                ensure!(after < id && id <= committed, "it lags, and goes on after index {id}");
             }
             (Some("change"), Some(_)) => {
                 let change = Change::of_json(&data, "index").context("a change has the wrong form")?;
@@ -210,10 +215,7 @@ impl Position {
                 }
             }
             (None, None) if !stream.is_foreign => {
-                ensure!(
-                    id <= reference.last_index(),
-                    "it begins after index {id}, which no node has applied"
-                );
+                ensure!(id <= committed, "it begins after index {id}, which is not committed");
             }
             (name, _) => bail!("it sends the event {:?} with the id {id}", name.unwrap_or_default()),
         }
@@ -240,8 +242,8 @@ mod tests {
         for (key, value) in [("a", "1"), ("a", "2"), ("b", "3"), ("a", "4")] {
             reference.commit_put(key, value);
         }
-        let (mut position, stream) =
-            (Position { prefix: "a", after: Some(1), oldest: None }, Stream { node: 0, is_foreign: false });
+        let mut position = Position { prefix: "a", after: Some(1), oldest: None };
+        let stream = Stream { node: 0, is_foreign: false, wants_only_new: false };
         events.iter().all(|event| position.advance(&reference, stream, event).is_ok())
     }
 

@@ -4,7 +4,7 @@
 use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use mini_raft_protocol::{NodeId, Refusal, Term};
+use mini_raft_protocol::{Index, NodeId, Refusal, Term};
 use serde::Serialize;
 
 use super::App;
@@ -164,9 +164,21 @@ impl Problem {
             NodeFailure::Rejection(Rejection::NoLease) => Problem::new(
                 StatusCode::CONFLICT,
                 "no_lease",
-                "lease reads are off on this cluster: start the nodes with --lease-reads-drift-percent, or use \
+                "lease reads are off at the leader: start all nodes with --lease-reads-drift-percent, or use \
                  consistency=linearizable",
             ),
+            NodeFailure::Rejection(Rejection::NothingApplied { last_index, is_forgetful }) => {
+                if last_index > Index::ZERO {
+                    Problem::nothing_applied(&format!(
+                        "it has not applied entries 1 to {last_index} of its log. It needs a leader for that. If a \
+                         majority of the disks is lost, `mini-raft recover` saves all its entries"
+                    ))
+                } else if is_forgetful {
+                    Problem::nothing_applied("it is new or has lost its disk, and has not got the log yet")
+                } else {
+                    Problem::nothing_applied("it has applied no entry yet")
+                }
+            }
             NodeFailure::Rejection(Rejection::TransferFailed(why)) => {
                 Problem::new(StatusCode::CONFLICT, "transfer_failed", why.as_ref())
             }
@@ -291,6 +303,11 @@ impl Problem {
 
     fn change_under_way(detail: &str) -> Problem {
         Problem::new(StatusCode::CONFLICT, "change_under_way", detail).retry_after_ms(500)
+    }
+
+    fn nothing_applied(why: &str) -> Problem {
+        let detail = format!("this node cannot tell which keys exist, so ask another node: {why}");
+        Problem::new(StatusCode::SERVICE_UNAVAILABLE, "nothing_applied", detail).retry_after_ms(200)
     }
 
     fn no_leader(detail: impl Into<String>) -> Problem {

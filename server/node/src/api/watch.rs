@@ -35,6 +35,14 @@ struct WatchOptions {
     from: Option<u64>,
 }
 
+/// Which of the changes after its position a client wants.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Wanted {
+    All,
+    /// The client has named no position.
+    OnlyNew,
+}
+
 pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) -> Result<Response, Problem> {
     let WatchOptions { prefix, from } = options_of(&uri)?;
     let last_id = sse::last_event_id(&headers);
@@ -59,29 +67,35 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
         }
         Err(compacted) => return Err(gone(compacted)),
     };
-    let events =
-        stream::once(async { first }).chain(events(app.clone(), watcher, permit, sse::POSITION_INTERVAL));
+    let wanted = if from.is_some() { Wanted::All } else { Wanted::OnlyNew };
+    let events = stream::once(async { first }).chain(events(app.clone(), watcher, permit, wanted));
     Ok(sse::response_of(events.take_until(Box::pin(app.stopped())), &app.turns))
 }
 
 fn gone(compacted: Compacted) -> Problem {
     let detail =
-        format!("{compacted}: list the keys, then watch from the index after that answer's Raft-Index");
+        format!("{compacted}: list the keys, then watch from the index after the first page's Raft-Index");
     Problem::new(StatusCode::GONE, "compacted", detail)
 }
 
 /// Sends the changes in parts. Each part is read after the previous one is sent, so that a slow client keeps
-/// only one part alive. While there are no changes, the stream sends its position every `quiet_span`.
+/// only one part alive. While there are no changes, the stream repeats its position.
 fn events(
     app: App,
     watcher: Watcher,
     permit: OwnedSemaphorePermit,
-    quiet_span: Duration,
+    wanted: Wanted,
 ) -> impl Stream<Item = Event> {
     // The state becomes `None` with the last part, which ends the stream.
     let parts = stream::unfold(Some((app, watcher, permit)), move |following| async move {
         let (app, mut watcher, permit) = following?;
-        let part = match timeout(quiet_span, watcher.next()).await {
+        let part = match timeout(sse::POSITION_INTERVAL, watcher.next()).await {
+            // The node catches up after its start, and cannot tell whether these changes are older than the watch.
+            Ok(Ok(changes)) if wanted == Wanted::OnlyNew && changes[0].index < watcher.after_backlog() => {
+                let next = watcher.after_backlog();
+                watcher.resume_from(next);
+                vec![lagged(changes[0].index, next, next)]
+            }
             Ok(Ok(changes)) => changes
                 .into_iter()
                 .map(|change| Event::of_pieces(app.change_events.pieces_of(change)))

@@ -20,8 +20,7 @@ use super::status::NodeStatus;
 use super::url::NodeUrl;
 use super::view::status_of;
 use super::wait::Wait;
-use crate::platform::os;
-use crate::platform::simulated_uptime;
+use crate::platform;
 
 /// Delay before the first retry. It doubles with every failed attempt.
 const PAUSE_MIN: Duration = Duration::from_millis(10);
@@ -86,7 +85,7 @@ struct BootInstant(Duration);
 
 impl BootInstant {
     fn now() -> BootInstant {
-        BootInstant(simulated_uptime().unwrap_or_else(os::uptime))
+        BootInstant(platform::uptime())
     }
 }
 
@@ -186,6 +185,10 @@ impl ClusterClient {
             }
             Ok(reply) if request.is_about_keys() && !reply.is_about_keys() => {
                 attempts.after_foreign_response(node, reply.status, request.repeat, self.nodes.len())
+            }
+            // Who names one node for a stale read wants the keys of that node, and not those of its peers.
+            Ok(reply) if self.nodes.len() == 1 && has_applied_nothing(&reply) => {
+                AfterAttempt::Fail(attempts.unavailable(ReportedProblem::of(&reply).text()))
             }
             Ok(reply) => attempts.after_reply(&self.http, node, reply, request.repeat),
             Err(NoResponse::Mistrusted(why)) if self.nodes.len() == 1 => {
@@ -325,6 +328,10 @@ impl ClusterClient {
             }
         }
     }
+}
+
+fn has_applied_nothing(reply: &Reply) -> bool {
+    reply.status == StatusCode::SERVICE_UNAVAILABLE && ReportedProblem::of(reply).code == "nothing_applied"
 }
 
 /// The failure of a request that may have taken effect, with this reason.

@@ -72,6 +72,12 @@ pub struct NodeStatus {
     /// Why it serves no client: its flags or other nodes say that it belongs to another cluster. `None` otherwise.
     #[serde(default)]
     pub conflict: Option<String>,
+    /// Whether its own settings allow leases. `None` if it does not say.
+    #[serde(default)]
+    pub lease_reads: Option<bool>,
+    /// Says which followers keep this leader from using its lease. `None` if none do, and on other nodes.
+    #[serde(default)]
+    pub lease_obstacle: Option<String>,
     /// Whether its disk is full. Then it accepts nothing new until there is room.
     #[serde(default)]
     pub disk_full: bool,

@@ -55,6 +55,8 @@ pub enum StoreStep<'a> {
     Applied(&'a Entry),
     /// It begins with the state after this entry: the node has started, or has received a snapshot.
     Restored(Index),
+    /// It has learnt that the entries up to this one are committed, and may be older than its process.
+    Backlog(Index),
 }
 
 thread_local! {
@@ -102,6 +104,11 @@ pub(crate) fn report_store(step: StoreStep<'_>, digest: impl FnOnce() -> u64) {
     if let Some(machine) = machine() {
         machine.note_store(step, digest());
     }
+}
+
+/// The time since a fixed moment, on a clock that continues while the machine is suspended.
+pub(crate) fn uptime() -> Duration {
+    simulated_uptime().unwrap_or_else(os::uptime)
 }
 
 /// The time since the machine started, if it is a simulated one.

@@ -81,8 +81,8 @@ pub struct NodeArgs {
     #[arg(long, value_name = "COUNT")]
     pub max_watchers: Option<String>,
     /// Answer lease reads, for clocks that run at most this many percent faster or slower than true time [default:
-    /// off]. Linearizable reads then use the lease too. The clock of a suspended machine stands still, so the node may
-    /// answer with old values when it resumes.
+    /// off]. Linearizable reads then use the lease too. Some pauses of a virtual machine stop all its clocks, and
+    /// the node may then answer with old values when it resumes.
     #[arg(long, value_name = "PERCENT|off")]
     pub lease_reads_drift_percent: Option<String>,
     /// Let all clients cut off, pause and crash this node with /v1/chaos.

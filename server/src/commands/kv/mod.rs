@@ -106,9 +106,9 @@ pub(crate) struct DeleteArgs {
 /// Which writes a read may miss.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ConsistencyArg {
-    /// None that ended before the read began.
+    /// None that ended before the read began. A leader with leases on relies on the clocks for that.
     Linearizable,
-    /// The same, if all clocks run at nearly the same rate. The leader answers without asking other nodes.
+    /// The same, but the read fails if the leader has leases off.
     Lease,
     /// Those that the answering node has not applied yet.
     Stale,

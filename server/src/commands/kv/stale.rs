@@ -9,7 +9,7 @@ use crate::output::text::harmless;
 /// Asks the node that served a stale read for its status, and warns if the answer lacks more than the latest writes.
 ///
 /// # Errors
-/// If the node has applied nothing, so that its answer says nothing about the keys.
+/// If the node has applied nothing, so that its answer says nothing about the keys. Only older versions answer then.
 pub(super) async fn check(client: &mut ClusterClient, served: &Served) -> anyhow::Result<()> {
     let status = client.status().await.ok();
     // A proxy may have passed this request to another node.

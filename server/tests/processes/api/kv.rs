@@ -75,6 +75,24 @@ fn a_reader_may_name_the_versions_that_it_has_or_wants() {
     );
 }
 
+#[test]
+fn a_repeat_has_the_status_and_the_etag_of_the_first_attempt_but_its_own_index() {
+    let test = TestCluster::start(1, &[]);
+    test.put("a", "1");
+    let create = put_once("a", "2").with("if-none-match", "*");
+    let delete = ApiRequest::write_once(Method::DELETE, "/v1/kv/a".to_owned(), Default::default());
+    for (request, status) in [(create, 412), (delete, 204)] {
+        let request = request.with("idempotency-key", format!("request-{status}"));
+        let first = test.ask("node-0", &request);
+        test.put("a", "later");
+        let repeat = test.ask("node-0", &request);
+        assert_eq!([first.status.as_u16(), repeat.status.as_u16()], [status; 2]);
+        assert_eq!(header(&repeat, "etag"), header(&first, "etag"));
+        assert_ne!(header(&repeat, "raft-index"), header(&first, "raft-index"));
+    }
+    assert_eq!(test.get("a").as_deref(), Some("later"));
+}
+
 /// Many clients resolve `/v1/kv/..` to `/v1/`, even if it is written as `%2E%2E`.
 #[test]
 fn no_key_is_made_that_many_clients_could_not_read() {

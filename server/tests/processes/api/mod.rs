@@ -4,5 +4,6 @@ mod event_stream;
 mod feed;
 mod kv;
 mod metrics;
+mod restart;
 mod watch;
 mod watch_cluster;

@@ -1,10 +1,29 @@
 //! Event streams: a client that reconnects misses nothing, or is told that it has.
 
 use mini_raft_node::client::ApiRequest;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::event_stream::{Heard, Listener};
-use crate::fixture::{STEADY, TestCluster, problem};
+use crate::fixture::{STEADY, TestCluster, header, problem};
+
+/// The recipe of `docs/http-api.md`.
+#[test]
+fn a_watch_from_the_first_page_of_a_list_brings_the_changes_between_the_pages() {
+    let test = TestCluster::start(1, &[]);
+    test.put_many("k", 2);
+    let first = test.fetch("node-0", "/v1/kv?limit=1");
+    test.put("k0", "between");
+    let page: Value = serde_json::from_slice(&first.body).expect("a page");
+    let cursor = page["next_cursor"].as_str().expect("a cursor");
+    let last = test.fetch("node-0", &format!("/v1/kv?limit=1&cursor={cursor}"));
+    test.put("k1", "after");
+    for (page, first_change) in [(first, "between"), (last, "after")] {
+        let index: u64 = header(&page, "raft-index").parse().expect("an index");
+        let mut watcher = Listener::open(&test, &format!("/v1/watch?from={}", index + 1), "");
+        let change = watcher.until("a change", |heard| heard.name == "change");
+        assert!(change.data.contains(first_change), "{change:?}");
+    }
+}
 
 #[test]
 fn a_watcher_that_disconnects_before_the_first_change_misses_none() {

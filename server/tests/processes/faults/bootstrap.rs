@@ -120,6 +120,9 @@ fn the_rescue_export_fails_or_says_what_it_lacks() {
     assert_eq!(export(&test, "node-0"), (Some(0), Some(2), String::new()));
 
     test.kill_together(&test.ids());
+    // A crash may come before a node has noted its commit index.
+    test.forget_commit_index("node-0");
+    test.forget_commit_index("node-1");
     test.wipe("node-2");
     test.spawn("node-0");
     test.spawn("node-2");

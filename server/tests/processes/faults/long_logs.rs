@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use mini_raft_core::raft::{Entry, HardState, Index, NodeId, Payload, Term, Write, WriteId};
 use mini_raft_node::client::ApiRequest;
-use mini_raft_node::storage::{DirectoryOwner, Storage, StorageOptions};
+use mini_raft_node::storage::{Acknowledged, DirectoryOwner, Storage, StorageOptions};
 use mini_raft_node::store::{Condition, StoreCommand, StoreOp};
 use mini_raft_tests::short_or_full;
 use rustix::process::Signal;
@@ -85,6 +85,26 @@ fn nodes_answer_while_they_apply_a_long_log_and_reads_wait_for_it() {
     assert_eq!(test.get("key-0"), Some(last), "a read waits for what was committed before it");
     test.all_equal();
     assert_eq!(test.leader().keys, KEYS);
+}
+
+#[test]
+fn a_stale_read_shows_no_state_from_the_middle_of_the_log_that_a_node_starts_with() {
+    let _load = exclusive_load();
+    let test = TestCluster::unstarted(3);
+    let dir = test.data("node-0");
+    let owner = DirectoryOwner { cluster: test.name(), node: NodeId(0) };
+    write_log(&dir, &owner.cluster, owner.node, &[NodeId(0), NodeId(1), NodeId(2)]);
+    let (storage, _) = Storage::open(&dir, &owner, StorageOptions::default()).expect("a directory");
+    let committed = Acknowledged { term: Term(1), index: Index(log_length()) };
+    storage.peer_acks().lock().expect("no panic").insert(owner.node, committed);
+    storage.close().expect("it is written");
+
+    test.spawn("node-0");
+    let read = ApiRequest::get("/v1/kv/key-0?consistency=stale".to_owned());
+    let first = eventually("an answer of the store", || {
+        test.try_ask("node-0", &read).ok().filter(|reply| !reply.status.is_server_error())
+    });
+    assert_eq!(first.body, log_length().to_string());
 }
 
 /// The disk hangs while the directory is opened. This stands for a directory that takes minutes to read.

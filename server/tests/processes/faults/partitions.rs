@@ -34,6 +34,7 @@ fn heal(test: &TestCluster, fault: &ChaosFault) -> NodeStatus {
 #[test]
 fn a_leader_cut_off_with_a_minority_refuses_and_the_others_go_on() {
     let (test, leader, order) = cluster();
+    test.until(&order[1], "an applied entry", |status| status.last_applied > 0);
     let fault = test.partition(PartitionShape::Halves, &order);
     let (few, many) = order.split_at(2);
     let next = test.leader_of(many);

@@ -140,6 +140,7 @@ fn every_problem_names_the_leader_and_where_it_is() {
     let test = TestCluster::start(3, &[STEADY, "--enable-chaos"]);
     let leader = test.leader();
     let follower = test.others(&leader.id)[0].clone();
+    test.until(&follower, "an applied entry", |status| status.last_applied > 0);
     for (status, request) in [
         (404, ApiRequest::get("/v1/kv/nothing?consistency=stale".to_owned())),
         (404, ApiRequest::get("/nowhere".to_owned())),

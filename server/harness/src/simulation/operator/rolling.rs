@@ -67,9 +67,9 @@ impl Operator {
     }
 
     async fn tune(&mut self, machines: &[usize], tuning: Tuning) -> Result<()> {
-        self.reference.lock().allow(tuning);
         for &machine in machines {
             self.switch_off(machine, Shutdown::Signal).await?;
+            self.reference.lock().note_tuning(machine, tuning);
             self.console.order(move |cluster| cluster.tune(machine, tuning));
             self.switch_on(machine, self.members[&machine].clone(), &[]).await;
         }

@@ -42,6 +42,8 @@ pub(super) struct Exchange<'a> {
     pub(super) sent: &'a HttpRequest,
     /// The last committed index when the attempt began.
     pub(super) sent_after: u64,
+    /// Whether all nodes had leases on during the whole attempt.
+    pub(super) all_had_leases: bool,
     pub(super) answer: &'a Response<Bytes>,
 }
 
@@ -149,6 +151,7 @@ impl Exchange<'_> {
     /// Checks that a read may show the state after this entry.
     fn may_read_at(&self, index: u64) -> anyhow::Result<()> {
         let consistency = self.request.consistency();
+        ensure!(index > 0, "a node that has applied nothing cannot tell which keys exist");
         ensure!(index <= self.reference.last_index(), "no node has applied entry {index}");
         ensure!(
             consistency == Some("stale") || index >= self.sent_after,
@@ -223,9 +226,8 @@ impl Exchange<'_> {
             (Request::Mistake(_), ..) => false,
             (_, 503, "starting" | "stopping") | (_, 504, "timeout") => true,
             (_, 503, "no_leader" | "transferring") => self.request.needs_leader(),
-            (_, 409, "no_lease") => {
-                self.request.consistency() == Some("lease") && !self.reference.all_have_leases
-            }
+            (_, 503, "nothing_applied") => self.request.consistency() == Some("stale"),
+            (_, 409, "no_lease") => self.request.consistency() == Some("lease") && !self.all_had_leases,
             (Request::Status | Request::Health(_), 429, "overloaded") => limits.questions < default.questions,
             (_, 429, "overloaded") if limits.proposals < default.proposals => true,
             (Request::Write(request), ..) => self.has_cause_for_write(&request.write(), status, code),

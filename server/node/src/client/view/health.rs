@@ -93,6 +93,7 @@ impl ClusterView {
         if self.leader().is_some() && !self.can_spare_a_node() {
             warnings.push("with fewer than three voters, the cluster can spare none".to_owned());
         }
+        warnings.extend(self.unused_leases());
         for status in self.answers() {
             warnings.extend(status.expiring.iter().map(|what| format!("{}: {what}", status.id)));
         }
@@ -115,6 +116,19 @@ impl ClusterView {
             }
         }
         warnings
+    }
+
+    /// Why the leader uses no lease, although some members have leases on.
+    fn unused_leases(&self) -> Option<String> {
+        let leader = self.leader()?;
+        if leader.lease_reads != Some(false) {
+            return leader.lease_obstacle.clone();
+        }
+        let ids = self.nodes_that(|status| status.lease_reads == Some(true) && self.is_member(&status.id))?;
+        Some(format!(
+            "leases are on at {ids}, but off at the leader {}: give all nodes the same --lease-reads-drift-percent",
+            leader.id
+        ))
     }
 
     /// The gravest fault that a node reports of itself.

@@ -129,10 +129,7 @@ impl Actor {
         }
         if self.committed.entries.is_empty() {
             self.committed.entries.shrink_to(QUEUE_CAPACITY);
-            // Every leader begins its term with an entry. Once an entry of the current term is applied, so is
-            // everything that was committed before that term.
-            let term = self.node.log().term_at(applied);
-            self.committed.caught_up |= term == Some(self.node.current_term());
+            self.committed.caught_up |= self.is_backlog_applied();
             self.take_snapshot_if_due();
         }
     }

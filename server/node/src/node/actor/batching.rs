@@ -120,12 +120,17 @@ impl Actor {
         answer: Responder<Result<CompletedRead, Rejection>>,
     ) {
         match consistency {
-            Consistency::Stale => answer.tell(Ok(self.query_store(&query))),
-            Consistency::Lease if self.node.config().lease_reads.is_none() => {
+            Consistency::Stale => self.read_stale(query, answer),
+            Consistency::Lease if self.leads_without_leases() => {
                 answer.tell(Err(Rejection::NoLease));
             }
             Consistency::Lease | Consistency::Linearizable => self.gathered.readers.push((query, answer)),
         }
+    }
+
+    /// Only the leader's settings count. Those of a follower may differ, so it sends the reader there.
+    fn leads_without_leases(&self) -> bool {
+        self.node.role() == RoleName::Leader && self.node.config().lease_reads.is_none()
     }
 
     /// Answers a query from the store as it is now.

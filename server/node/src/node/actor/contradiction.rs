@@ -6,7 +6,8 @@
 //! messages, and serves only `stale` reads. A file in its data directory keeps it so after a restart.
 //!
 //! The core forgets its commit index at a restart, and would then let the leader replace the entries. So the node also
-//! notes that index among the [acknowledgements](crate::node::peers::acks), and checks each message before the core gets it.
+//! notes that index among the [acknowledgements](crate::node::peers::acks), and restores it at the start. It checks each
+//! message before the core gets it.
 
 use mini_raft_protocol::{Body, EntryId, Index, Log, Message};
 
@@ -44,9 +45,7 @@ impl Actor {
     pub(super) fn withdraw(&mut self, contradiction: Contradiction) {
         tracing::error!("{contradiction}");
         self.contradiction = Some(contradiction);
-        self.recorder.before_change(&self.node);
-        self.node.restore_commit_index(contradiction.committed, &mut self.out);
-        self.recorder.after(&self.node, &self.out);
+        self.restore_commit_index(contradiction.committed);
     }
 }
 

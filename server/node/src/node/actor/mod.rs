@@ -8,16 +8,19 @@
 //! | a write | `batching`, `quota`, `handle_output` here, then `apply` |
 //! | a snapshot | `snapshot_due`, then `snapshots` |
 //! | a change of the leader | `leadership`, `transfers`, `leaving` |
-//! | the life of the process | `start`, `status`, `shutdown` |
+//! | the life of the process | `start`, `backlog`, `status`, `shutdown` |
+//! | a read by the lease | `leases` |
 //! | a slow machine | `late_timers`, `follower_probes` |
 //! | an old copy of a disk | `log_on_disk`, `contradiction` |
 
 mod apply;
+mod backlog;
 mod batching;
 mod contradiction;
 mod follower_probes;
 mod late_timers;
 mod leadership;
+mod leases;
 mod leaving;
 mod log_on_disk;
 mod quota;
@@ -34,15 +37,17 @@ use std::time::Duration;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{
-    Answer, Body, Configuration, EntryId, Index, Input, MembershipChange, Message, Node, Output, Paper,
-    ProposalId, ReadId, Refusal, RoleName, Term,
+    Answer, Body, Configuration, EntryId, Index, Input, MembershipChange, Node, Output, Paper, ProposalId,
+    ReadId, Refusal, RoleName, Term,
 };
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
 
 use self::apply::Committed;
+use self::backlog::FirstLeader;
 use self::batching::{PendingBatch, WaitingRead};
 use self::leadership::Leadership;
+use self::leases::LeaseGuard;
 use self::log_on_disk::LogOnDisk;
 use self::quota::Quota;
 use self::snapshot_due::SnapshotDue;
@@ -61,7 +66,6 @@ use crate::node::peers::PeerQueues;
 use crate::node::peers::acks::PeerAcks;
 use crate::storage::{Contradiction, Drafter};
 use crate::store::{AddressBook, ClusterClock, Store};
-use crate::wire::BootId;
 
 /// Maximum time between two turns, so that the actor soon notices a disk that hangs.
 const IDLE_MAX: Duration = STALL_MAX.checked_div(4).expect("4 is not zero");
@@ -83,6 +87,9 @@ pub(super) struct Actor {
     inbox: Inbox,
     epoch: Instant,
     leadership: Leadership,
+    /// `None` until this process knows a leader.
+    first_leader: Option<FirstLeader>,
+    lease_guard: LeaseGuard,
     /// When this leader last asked its silent followers for an answer (`follower_probes.rs`).
     asked_at: Micros,
     drafter: Drafter,
@@ -123,10 +130,11 @@ impl Actor {
     pub(super) async fn run(mut self) {
         self.handle_output();
         self.recorder.begin(&self.node, &self.store);
+        self.restore_commit_index(self.peer_acks.committed_index(self.node.id()));
         if let Some(contradiction) = self.contradiction {
             self.withdraw(contradiction);
-            self.handle_output();
         }
+        self.handle_output();
         // This timer is always set, and is due before the time limits of requests. Otherwise each of those would wake
         // the runtime.
         let mut alarm = pin!(sleep(Duration::ZERO));
@@ -179,9 +187,11 @@ impl Actor {
     fn step(&mut self, input: Input) {
         self.note_leader_contact(&input);
         let now = self.now();
+        self.check_for_sleep(now);
         self.recorder.before(&self.node, &input);
         self.node.step(now, input, &mut self.out);
         self.recorder.after(&self.node, &self.out);
+        self.note_first_leader();
     }
 
     /// Handles waiting arrivals, but not too many, so that timers fire on time.
@@ -230,17 +240,6 @@ impl Actor {
                 let _ = answer.send(self.disk_status());
             }
             ActorInput::Stop => self.begin_shutdown(),
-        }
-    }
-
-    /// Suspends the lease before it could rest on the reply of a process that has promised too little.
-    fn check_promise(&mut self, message: &Message, boot: BootId) {
-        let config = self.node.config();
-        if config.lease_reads.is_some()
-            && matches!(message.body, Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_))
-            && !self.identity.has_promised(message.from, boot, config.election_timeout_min)
-        {
-            self.node.suspend_lease(self.now());
         }
     }
 
@@ -329,6 +328,7 @@ impl Actor {
         if let Some(snapshot) = out.restore.take() {
             self.restore(snapshot);
         }
+        self.note_backlog_in(&out.apply);
         self.take_committed(&mut out.apply, &mut out.answers);
         self.peers.follow(self.store.addresses(), self.node.configuration());
         out.clear();

@@ -7,7 +7,9 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Config, Node, Output, Paper};
 use tokio::time::Instant;
 
-use super::{Actor, Committed, Leadership, LogOnDisk, PendingBatch, Quota, SnapshotDue, UnansweredRequests};
+use super::{
+    Actor, Committed, Leadership, LeaseGuard, LogOnDisk, PendingBatch, Quota, SnapshotDue, UnansweredRequests,
+};
 use crate::feed::{Feed, FeedRecorder};
 use crate::node::disk::DiskHandle;
 use crate::node::handle::NodeHandle;
@@ -65,6 +67,8 @@ impl Actor {
             leadership: Leadership::of(&node, handle.leadership_watch()),
             snapshot_due: SnapshotDue::new(id, snapshot_every, snapshot_bytes, store.size(), &limits),
             contradiction: recovered.contradiction,
+            first_leader: None,
+            lease_guard: LeaseGuard::default(),
             asked_at: Micros::ZERO,
             waiting: UnansweredRequests::default(),
             gathered: PendingBatch::default(),

@@ -39,6 +39,10 @@ pub struct ActorStatus {
     pub identity: Option<String>,
     /// Why it serves no client: its flags or other nodes say that it belongs to another cluster. `None` otherwise.
     pub conflict: Option<String>,
+    /// Whether this node's own settings allow leases. `None` while it reads its data directory.
+    pub lease_reads: Option<bool>,
+    /// Says which followers keep this leader from using its lease. `None` if none do, and on other nodes.
+    pub lease_obstacle: Option<String>,
     pub disk_full: bool,
     /// Whether the process is about to end.
     pub stopping: bool,
@@ -115,6 +119,8 @@ impl ActorStatus {
             contradiction: None,
             identity: None,
             conflict: None,
+            lease_reads: None,
+            lease_obstacle: None,
             disk_full: false,
             stopping: false,
             ready: false,
@@ -159,6 +165,8 @@ impl Actor {
             contradiction: self.contradiction.map(|contradiction| contradiction.to_string()),
             identity: self.identity.with_branch(),
             conflict: self.identity.conflict(),
+            lease_reads: Some(node.config().lease_reads.is_some()),
+            lease_obstacle: self.lease_obstacle(),
             disk_full,
             stopping: self.stopping.is_some(),
             ready: self.leader().is_some()

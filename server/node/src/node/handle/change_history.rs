@@ -1,6 +1,7 @@
 //! The latest changes of the store, for watchers. All watchers share one bounded history, in which each has its
 //! position.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -17,6 +18,8 @@ pub(in crate::node) struct SharedChanges {
     more: watch::Sender<()>,
     /// When the node was last seen to follow its cluster.
     followed_at: Arc<Mutex<Instant>>,
+    /// Changes up to this index may be older than this process, even if it has yet to apply them (`actor/backlog.rs`).
+    backlog_end: Arc<AtomicU64>,
 }
 
 /// A position in the changes of the store, which advances as they are read.
@@ -36,6 +39,7 @@ impl SharedChanges {
             history: Arc::new(Mutex::new(ChangeHistory::beginning_at(oldest, limits))),
             more: watch::Sender::new(()),
             followed_at: Arc::new(Mutex::new(Instant::now())),
+            backlog_end: Arc::default(),
         }
     }
 
@@ -59,13 +63,24 @@ impl SharedChanges {
         *self.followed_at.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
     }
 
+    pub(in crate::node) fn extend_backlog(&self, end: u64) {
+        self.backlog_end.fetch_max(end, Ordering::Relaxed);
+    }
+
+    fn after_backlog(&self) -> u64 {
+        self.backlog_end.load(Ordering::Relaxed).saturating_add(1)
+    }
+
     /// Watches keys with this prefix, from index `from`, or from now on without one.
     ///
     /// # Errors
     /// If changes from that index on are no longer kept.
     pub(in crate::node) fn watch(&self, prefix: String, from: Option<u64>) -> Result<Watcher, Compacted> {
         let more = self.more.subscribe();
-        let next = from.map_or_else(|| self.history().end(), |from| from.max(1));
+        let next = match from {
+            Some(from) => from.max(1),
+            None => self.history().end().max(self.after_backlog()),
+        };
         self.history().since(next, &prefix)?;
         Ok(Watcher { changes: self.clone(), more, prefix, next })
     }
@@ -101,6 +116,11 @@ impl Watcher {
     /// How long the node has not followed its cluster, which may have made changes meanwhile.
     pub(crate) fn stalled_for(&self) -> Duration {
         self.changes.followed_at.lock().unwrap_or_else(PoisonError::into_inner).elapsed()
+    }
+
+    /// The first index after the changes that may be older than this process.
+    pub(crate) fn after_backlog(&self) -> u64 {
+        self.changes.after_backlog()
     }
 
     pub fn resume_from(&mut self, index: u64) {

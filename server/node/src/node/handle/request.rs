@@ -147,7 +147,7 @@ pub enum Consistency {
     /// one is allowed).
     #[default]
     Linearizable,
-    /// By the leader's lease alone (thesis 6.4.1): refused where leases are off.
+    /// The same, but refused by a leader whose settings allow no lease (thesis 6.4.1).
     Lease,
     /// The reader sees the current state of this node, which may be out of date.
     Stale,
@@ -181,8 +181,15 @@ pub enum Rejection {
     SnapshotOverdue,
     /// There is no room to remember one more idempotency key.
     TooManyRequests,
-    /// Leases are not in use on this cluster.
+    /// This node leads, and its settings allow no lease.
     NoLease,
+    /// The store has applied no entry, so it says nothing about the keys.
+    NothingApplied {
+        /// The last entry of the log.
+        last_index: Index,
+        /// Whether the node began with an empty disk, and was not admitted yet.
+        is_forgetful: bool,
+    },
     /// A transfer of leadership failed, for this reason.
     TransferFailed(Arc<str>),
     /// There is nothing to take a snapshot of.
