@@ -64,6 +64,7 @@ fn the_log_and_the_status_say_why_the_leader_uses_no_lease() {
     let reason = "node-2 did not promise to wait 1500 ms";
     until("a warning about the follower", || warnings().contains(reason));
     assert_eq!(test.fetch("node-2", read).body, "Oslo", "a follower does not speak for its leader");
+    assert_eq!(test.fetch("node-2", "/v1/kv/city?consistency=lease&forward=false").status, 307);
 
     test.make_leader("node-2");
     until("a warning about the leader", || warnings().contains("off at the leader node-2"));

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use mini_raft_protocol::{Input, Proposal, ProposalId, ReadId, RoleName};
+use mini_raft_protocol::{Input, NodeId, Proposal, ProposalId, ReadId, Refusal, RoleName};
 use tokio::task::yield_now;
 use tokio::time::Instant;
 
@@ -121,16 +121,11 @@ impl Actor {
     ) {
         match consistency {
             Consistency::Stale => self.read_stale(query, answer),
-            Consistency::Lease if self.leads_without_leases() => {
-                answer.tell(Err(Rejection::NoLease));
+            Consistency::Lease if self.node.config().lease_reads.is_none() => {
+                answer.tell(Err(rejection_without_leases(self.node.role(), self.leader())));
             }
             Consistency::Lease | Consistency::Linearizable => self.gathered.readers.push((query, answer)),
         }
-    }
-
-    /// Only the leader's settings count. Those of a follower may differ, so it sends the reader there.
-    fn leads_without_leases(&self) -> bool {
-        self.node.role() == RoleName::Leader && self.node.config().lease_reads.is_none()
     }
 
     /// Answers a query from the store as it is now.
@@ -145,5 +140,15 @@ impl Actor {
             Query::Store => ReadResult::Store(Box::new(self.store.clone())),
         };
         CompletedRead { applied: self.committed.applied(), term: self.node.current_term(), found }
+    }
+}
+
+/// The answer to a lease read at a node with leases off. Only the leader's settings count, so other nodes send the
+/// reader there. They must not leave that to the core: a candidate may win before the core gets the read.
+fn rejection_without_leases(role: RoleName, leader: Option<NodeId>) -> Rejection {
+    if role == RoleName::Leader {
+        Rejection::NoLease
+    } else {
+        Rejection::Refused(Refusal::NotLeader { leader })
     }
 }
