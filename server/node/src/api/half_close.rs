@@ -20,9 +20,10 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 pub(super) struct EndsWithInput(Arc<AtomicBool>);
 
 impl EndsWithInput {
-    /// The request of a node that joins holds up other changes of the members.
+    /// A change of the members may wait long for another, and holds up the next. It must not surprise an operator who has
+    /// given it up.
     pub(super) fn note_request(&self, uri: &Uri) {
-        self.0.store(uri.path() == "/raft/v1/members", Ordering::Relaxed);
+        self.0.store(matches!(uri.path(), "/v1/members" | "/raft/v1/members"), Ordering::Relaxed);
     }
 
     /// A stream of events holds one of a few slots.

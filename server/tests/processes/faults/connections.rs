@@ -164,3 +164,22 @@ fn a_client_that_closes_its_sending_side_gets_its_answer_but_keeps_no_stream() {
         assert!(answer.starts_with("HTTP/1.1 200 "), "{path}: {answer}");
     }
 }
+
+/// The leader waits for an election timeout before it begins a change.
+#[test]
+fn a_waiting_change_of_the_members_ends_with_its_client() {
+    let test = TestCluster::start(3, &[STEADY]);
+    let leader = test.leader().id;
+    let follower = &test.others(&leader)[0];
+    let body = format!(r#"{{"remove":["{follower}"]}}"#);
+    let head = "POST /v1/members HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json";
+    let request = format!("{head}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+    let mut abandoned = connect(&test.url(&leader));
+    abandoned.write_all(request.as_bytes()).expect("it is sent");
+    abandoned.shutdown(std::net::Shutdown::Write).expect("a socket");
+    assert_eq!(until_closed(&mut abandoned), "");
+
+    let mut repeated = connect(&test.url(&leader));
+    repeated.write_all(request.as_bytes()).expect("it is sent");
+    assert_eq!(status(&mut repeated), 200, "the follower was still a member");
+}
