@@ -15,7 +15,7 @@ use mini_raft_node::platform::{self, Connecting, SimulatedMachine, StoreStep};
 use mini_raft_protocol::rng::Rng;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
-use tokio::time::{advance, sleep};
+use tokio::time::{Instant, advance, sleep};
 
 use super::disk::MemoryDisk;
 use super::event_log::EventLog;
@@ -53,6 +53,8 @@ pub(super) struct Host {
     network: MemoryNetwork,
     /// Finds the machine for `host:port`.
     find: fn(&str) -> Option<MachineId>,
+    /// When the process started, on its own clock.
+    started_at: Instant,
     rng: RefCell<Rng>,
     disk: MemoryDisk,
     pub(super) disk_speed: Cell<DiskSpeed>,
@@ -105,7 +107,8 @@ impl SimulatedMachine for Host {
     }
 
     fn uptime(&self) -> Duration {
-        Duration::from_millis(self.network.now_ms())
+        // All clocks of a machine drift together. A node would take a difference for a sleep, and use no lease.
+        self.started_at.elapsed()
     }
 
     fn work_span(&self) -> Duration {
@@ -190,10 +193,20 @@ impl<T: Send + 'static> SimulatedProcess<T> {
         keep_panics();
         let Hardware { machine, network, find, disk, disk_speed, processor, seed, event_log, reference } =
             parts;
+        let mut builder = Builder::new_current_thread();
+        // In which order tasks run must not depend on how many ran before: a run is the same if somebody records it.
+        builder.enable_time().start_paused(true).global_queue_interval(1);
+        let runtime = builder.build();
+        let runtime = runtime.expect("a runtime without I/O needs nothing from the system");
+        let started_at = {
+            let _context = runtime.enter();
+            Instant::now()
+        };
         let host = Rc::new(Host {
             machine,
             network,
             find,
+            started_at,
             rng: RefCell::new(Rng::new(seed)),
             disk,
             disk_speed: Cell::new(disk_speed),
@@ -203,11 +216,6 @@ impl<T: Send + 'static> SimulatedProcess<T> {
             event_log,
             reference,
         });
-        let mut builder = Builder::new_current_thread();
-        // In which order tasks run must not depend on how many ran before: a run is the same if somebody records it.
-        builder.enable_time().start_paused(true).global_queue_interval(1);
-        let runtime = builder.build();
-        let runtime = runtime.expect("a runtime without I/O needs nothing from the system");
         let main = runtime.spawn(main);
         SimulatedProcess { host, runtime: Some(runtime), main, behind_ms: 0 }
     }
@@ -259,5 +267,25 @@ impl<T> Drop for SimulatedProcess<T> {
         let runtime = self.runtime.take();
         // What the tasks do while they are dropped is their end, and no failure.
         let _ = catch_unwind(AssertUnwindSafe(|| platform::on(self.host.clone(), || drop(runtime))));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::simulation::cluster::SimulatedCluster;
+    use crate::simulation::plan::SimulationPlan;
+
+    #[test]
+    fn the_uptime_follows_the_clock_of_the_process_and_not_that_of_the_network() {
+        let cluster = SimulatedCluster::start(SimulationPlan::draw(0), EventLog::default());
+        let span = Duration::from_millis(50);
+        let mut process = SimulatedProcess::start(cluster.client_machine(), Arc::default(), async move {
+            sleep(span).await;
+            platform::simulated_uptime()
+        });
+        process.run_for(100);
+        let Some(ProcessEnd::Returned(uptime)) = process.ended() else { panic!("it has not returned") };
+        assert_eq!(uptime, Some(span));
     }
 }

@@ -35,7 +35,7 @@ pub trait SimulatedMachine {
     fn fill(&self, bytes: &mut [u8]);
     /// Connects to `host:port`. The connection breaks when the other end acknowledges nothing for `silence_max`.
     fn connect(&self, authority: &str, silence_max: Duration) -> Connecting;
-    /// The time since the machine started.
+    /// The time since the process started, on the machine's own clock.
     fn uptime(&self) -> Duration;
     /// How long the next piece of work takes on another thread.
     fn work_span(&self) -> Duration;
@@ -111,7 +111,7 @@ pub(crate) fn uptime() -> Duration {
     simulated_uptime().unwrap_or_else(os::uptime)
 }
 
-/// The time since the machine started, if it is a simulated one.
+/// The time since the process started, if its machine is a simulated one.
 pub fn simulated_uptime() -> Option<Duration> {
     machine().map(|machine| machine.uptime())
 }
