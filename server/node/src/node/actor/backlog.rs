@@ -4,7 +4,7 @@
 //! part of it at once: up to the commit index that it has noted on disk, which a crash leaves a little behind. The rest
 //! needs a leader. A watcher that wants only new changes gets none of the backlog.
 
-use mini_raft_protocol::{Answer, Entry, Index, ReadId, Term};
+use mini_raft_protocol::{Answer, Body, Entry, Index, Input, Message, ReadId, RoleName, Term};
 
 use super::Actor;
 use crate::node::handle::request::{CompletedRead, Query, Rejection, Responder};
@@ -19,6 +19,16 @@ pub(super) struct FirstLeader {
     commit_index: Index,
 }
 
+impl FirstLeader {
+    /// Only AppendEntries tells how far a leader has committed. Its snapshot may end long before that.
+    pub(super) fn announced_by(input: &Input) -> Option<FirstLeader> {
+        let Input::Message(Message { term, body: Body::AppendEntries(append), .. }) = input else {
+            return None;
+        };
+        Some(FirstLeader { term: *term, commit_index: append.leader_commit })
+    }
+}
+
 impl Actor {
     /// Hands out the entries up to an index that this node has committed before.
     pub(super) fn restore_commit_index(&mut self, index: Index) {
@@ -27,11 +37,19 @@ impl Actor {
         self.recorder.after(&self.node, &self.out);
     }
 
-    pub(super) fn note_first_leader(&mut self) {
-        if self.first_leader.is_none() && self.node.leader().is_some() {
-            let commit_index = self.leadership.announced_commit();
-            self.first_leader = Some(FirstLeader { term: self.node.current_term(), commit_index });
-            self.extend_backlog(commit_index);
+    /// Notes the first leader after a step: this node, or the sender of the step's message if the core follows it.
+    pub(super) fn note_first_leader(&mut self, sender: Option<FirstLeader>) {
+        if self.first_leader.is_some() || self.node.leader().is_none() {
+            return;
+        }
+        let term = self.node.current_term();
+        if self.node.role() == RoleName::Leader {
+            self.first_leader = Some(FirstLeader { term, commit_index: Index::ZERO });
+        } else if let Some(sender) = sender
+            && sender.term == term
+        {
+            self.first_leader = Some(sender);
+            self.extend_backlog(sender.commit_index);
         }
     }
 
@@ -70,5 +88,40 @@ impl Actor {
         } else {
             answer.tell(Ok(self.query_store(&query)));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use mini_raft_protocol::{AppendEntries, EntryId, InstallSnapshot, NodeId};
+
+    use super::*;
+
+    fn announced_end(body: Body) -> Option<Index> {
+        let message = Message { from: NodeId(1), to: NodeId(0), term: Term(1), body };
+        FirstLeader::announced_by(&Input::Message(message)).map(|leader| leader.commit_index)
+    }
+
+    #[test]
+    fn a_snapshot_does_not_tell_where_the_backlog_ends() {
+        let last_included = EntryId::new(1, 5);
+        let install = InstallSnapshot {
+            last_included,
+            configuration: Arc::default(),
+            offset: 0,
+            data: Vec::new().into(),
+            done: true,
+            round: 1,
+        };
+        assert_eq!(announced_end(Body::InstallSnapshot(install)), None);
+        let append = AppendEntries {
+            prev_log: last_included,
+            entries: Arc::default(),
+            leader_commit: Index(9),
+            round: 2,
+        };
+        assert_eq!(announced_end(Body::AppendEntries(append)), Some(Index(9)));
     }
 }

@@ -36,11 +36,6 @@ impl Leadership {
         self.leader_changes
     }
 
-    /// The highest commit index that another leader has announced.
-    pub(super) fn announced_commit(&self) -> Index {
-        self.heard.leader_commit
-    }
-
     /// Logs, counts and publishes a change of the role, the term or the leader.
     pub(super) fn publish(&mut self, role: RoleName, term: Term, leader: Option<NodeId>) {
         if self.published == (role, term, leader) {

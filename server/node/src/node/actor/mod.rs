@@ -186,12 +186,13 @@ impl Actor {
 
     fn step(&mut self, input: Input) {
         self.note_leader_contact(&input);
+        let sender = FirstLeader::announced_by(&input);
         let now = self.now();
         self.check_for_sleep(now);
         self.recorder.before(&self.node, &input);
         self.node.step(now, input, &mut self.out);
         self.recorder.after(&self.node, &self.out);
-        self.note_first_leader();
+        self.note_first_leader(sender);
     }
 
     /// Handles waiting arrivals, but not too many, so that timers fire on time.
