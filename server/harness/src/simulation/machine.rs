@@ -202,6 +202,7 @@ impl<T: Send + 'static> SimulatedProcess<T> {
             let _context = runtime.enter();
             Instant::now()
         };
+        reference.lock().note_start(machine);
         let host = Rc::new(Host {
             machine,
             network,

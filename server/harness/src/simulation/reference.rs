@@ -46,8 +46,8 @@ pub(super) struct Reference {
     attempts: BTreeMap<Write, u64>,
     /// For each node: the last entry of the newest snapshot from which it has restored its store.
     restored: BTreeMap<MachineId, u64>,
-    /// For each node: the last entry that it has taken for older than one of its processes.
-    backlog_ends: BTreeMap<MachineId, u64>,
+    /// For each node: its processes, the oldest first.
+    processes: BTreeMap<MachineId, Vec<ProcessProgress>>,
     /// The greatest size that the store has had.
     size_max: u64,
     limits: Limits,
@@ -59,6 +59,15 @@ pub(super) struct Reference {
     /// How often the operator has switched them on again on a machine.
     pub(super) lease_returns: u64,
     clocks_keep_time: bool,
+}
+
+/// How far one process of a node has come.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct ProcessProgress {
+    /// The last entry that it has applied. Snapshots do not count.
+    pub(super) applied: u64,
+    /// The last entry that it takes for older than itself.
+    pub(super) backlog_end: u64,
 }
 
 /// An entry of the committed log.
@@ -83,7 +92,7 @@ impl SharedReference {
             log: BTreeMap::new(),
             attempts: BTreeMap::new(),
             restored: BTreeMap::new(),
-            backlog_ends: BTreeMap::new(),
+            processes: BTreeMap::new(),
             size_max: 0,
             limits: plan.limits,
             quota_bytes: plan.quota_bytes,
@@ -141,6 +150,7 @@ impl Reference {
 
     /// Notes what the store of a node has done at this time of the run.
     pub(super) fn note(&mut self, node: MachineId, now_ms: u64, step: StoreStep<'_>, digest: u64) {
+        self.note_progress(node, step);
         let index = match step {
             StoreStep::Applied(entry) => entry.index.0,
             StoreStep::Restored(index) => {
@@ -148,10 +158,7 @@ impl Reference {
                 *newest = index.0.max(*newest);
                 index.0
             }
-            StoreStep::Backlog(end) => {
-                self.backlog_ends.insert(node, end.0.max(self.backlog_end(node)));
-                return;
-            }
+            StoreStep::Backlog(_) => return,
         };
         let problem = match (step, self.log.get(&index)) {
             (StoreStep::Applied(entry), None) if index == self.last_index() + 1 => {
@@ -167,6 +174,31 @@ impl Reference {
             (_, Some(_)) => return,
         };
         self.problems.push(format!("node-{node} reaches index {index} {problem}"));
+    }
+
+    pub(super) fn note_start(&mut self, node: MachineId) {
+        self.processes.entry(node).or_default().push(ProcessProgress::default());
+    }
+
+    /// The processes that this node has had, the oldest first.
+    pub(super) fn processes(&self, node: MachineId) -> &[ProcessProgress] {
+        self.processes.get(&node).map_or(&[], Vec::as_slice)
+    }
+
+    fn note_progress(&mut self, node: MachineId, step: StoreStep<'_>) {
+        let Some(process) = self.processes.get_mut(&node).and_then(|all| all.last_mut()) else { return };
+        match step {
+            StoreStep::Applied(entry) => process.applied = entry.index.0,
+            StoreStep::Backlog(end) if end.0 > process.backlog_end => {
+                // Everything after a new entry is new. A backlog that could still grow would excuse any gap in a watch.
+                if process.applied > process.backlog_end {
+                    self.problems
+                        .push(format!("node-{node} takes entry {end} for old, but an earlier one for new"));
+                }
+                process.backlog_end = end.0;
+            }
+            StoreStep::Backlog(_) | StoreStep::Restored(_) => {}
+        }
     }
 
     /// Adds an entry to the committed log when the first node applies it. An address book may only name places at
@@ -247,7 +279,7 @@ impl Reference {
     /// The last entry that this node may keep from a watcher of new changes. It is committed, but slow stores may not
     /// have applied it yet.
     pub(super) fn backlog_end(&self, node: MachineId) -> u64 {
-        self.backlog_ends.get(&node).copied().unwrap_or(0)
+        self.processes(node).iter().map(|process| process.backlog_end).max().unwrap_or(0)
     }
 
     /// Notes that a client sends this write once more.
@@ -368,5 +400,19 @@ mod tests {
         reference.commit_put("k", "v");
         reference.commit_put("sim/plain/k", "unannounced");
         assert_eq!(reference.problems.len(), 5, "{:#?}", reference.problems);
+    }
+
+    #[test]
+    fn a_backlog_ends_at_the_first_new_entry_of_its_process() {
+        let reference = SharedReference::new(&SimulationPlan::draw(0));
+        let mut reference = reference.lock();
+        reference.note_start(0);
+        reference.commit_put("a", "1");
+        reference.note_start(0);
+        reference.note(0, 0, StoreStep::Backlog(Index(1)), 7);
+        reference.commit_put("a", "2");
+        assert_eq!(reference.problems, [""; 0]);
+        reference.note(0, 0, StoreStep::Backlog(Index(3)), 7);
+        assert_eq!(reference.problems.len(), 1);
     }
 }

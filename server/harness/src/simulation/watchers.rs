@@ -45,6 +45,28 @@ struct Stream {
     is_foreign: bool,
     /// Whether the watcher has named no index.
     wants_only_new: bool,
+    /// `None` if the node started during the request, so that either of two processes may have answered.
+    source: Option<Source>,
+}
+
+/// The process that sends a stream.
+#[derive(Clone, Copy, Debug)]
+struct Source {
+    /// Its position among the processes of its node.
+    number: usize,
+    /// The last entry that it had applied before the request.
+    applied: u64,
+}
+
+impl Source {
+    fn newest(reference: &Reference, node: MachineId) -> Option<Source> {
+        let (newest, earlier) = reference.processes(node).split_last()?;
+        Some(Source { number: earlier.len(), applied: newest.applied })
+    }
+
+    fn is_newest(self, reference: &Reference, node: MachineId) -> bool {
+        self.number + 1 == reference.processes(node).len()
+    }
 }
 
 impl SharedPosition {
@@ -126,9 +148,12 @@ impl Watcher {
         if self.rng.chance(0.3) {
             request = request.with_header("accept", "text/event-stream");
         }
+        let source = Source::newest(&self.reference.lock(), node);
         let Ok(answer) = request.open(node).await else { return Ok(()) };
         if answer.response.status() == 200 {
-            return self.read(Stream { node, is_foreign, wants_only_new: after.is_none() }, answer).await;
+            let source = source.filter(|source| source.is_newest(&self.reference.lock(), node));
+            let stream = Stream { node, is_foreign, wants_only_new: after.is_none(), source };
+            return self.read(stream, answer).await;
         }
         let Ok(answer) = answer.whole().await else { return Ok(()) };
         match (answer.status().as_u16(), json_of(&answer)["code"].as_str().unwrap_or_default()) {
@@ -186,7 +211,10 @@ impl Position {
         };
         let next = self.next_change(reference);
         let data: Value = serde_json::from_str(field(event, "data:").unwrap_or("null"))?;
-        let backlog_end = reference.backlog_end(stream.node);
+        let backlog_end = match stream.source {
+            Some(source) => reference.processes(stream.node)[source.number].backlog_end,
+            None => reference.backlog_end(stream.node),
+        };
         let committed = reference.last_index().max(backlog_end);
         match (field(event, "event:"), self.after) {
             (Some("lagged"), _) if stream.is_foreign => {}
@@ -203,6 +231,11 @@ impl Position {
                     change == *next && id == next.index,
                     "it shows {change} with the id {id}, and not {next}"
                 );
+                if stream.wants_only_new
+                    && let Some(source) = stream.source
+                {
+                    ensure!(id > source.applied.max(backlog_end), "it shows {change} as new");
+                }
             }
             // An event without a name only moves the position, and must not skip a change.
             (None, Some(after)) => {
@@ -232,6 +265,9 @@ fn field<'a>(event: &'a str, name: &str) -> Option<&'a str> {
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_node::platform::StoreStep;
+    use mini_raft_protocol::Index;
+
     use super::*;
 
     /// Whether a watcher of `a` after index 1 accepts these events, if `a` was written at the indexes 1, 2 and 4.
@@ -243,7 +279,7 @@ mod tests {
             reference.commit_put(key, value);
         }
         let mut position = Position { prefix: "a", after: Some(1), oldest: None };
-        let stream = Stream { node: 0, is_foreign: false, wants_only_new: false };
+        let stream = Stream { node: 0, is_foreign: false, wants_only_new: false, source: None };
         events.iter().all(|event| position.advance(&reference, stream, event).is_ok())
     }
 
@@ -266,5 +302,24 @@ mod tests {
         let lagged = |id| format!("id: {id}\nevent: lagged\ndata: {{}}");
         assert!(accepts(2, &[&lagged(2)]));
         assert!(!accepts(3, &[&lagged(2)]) && !accepts(2, &[&lagged(0)]));
+    }
+
+    #[test]
+    fn a_change_that_was_applied_before_the_watch_or_is_in_the_backlog_is_not_new() {
+        let event = "id: 1\nevent: change\ndata: {\"index\":1,\"key\":\"a\",\"value\":\"1\"}";
+        for (applied, backlog_end, is_new) in [(0, 0, true), (1, 0, false), (0, 1, false)] {
+            let reference = SharedReference::new(&SimulationPlan::draw(0));
+            let mut reference = reference.lock();
+            reference.note_start(0);
+            reference.note(0, 0, StoreStep::Backlog(Index(backlog_end)), 7);
+            reference.commit_put("a", "1");
+            // A slow watcher may read the event after a restart.
+            reference.note_start(0);
+            reference.note(0, 0, StoreStep::Backlog(Index(1)), 7);
+            let source = Some(Source { number: 0, applied });
+            let stream = Stream { node: 0, is_foreign: false, wants_only_new: true, source };
+            let mut position = Position { prefix: "a", after: Some(0), oldest: None };
+            assert_eq!(position.advance(&reference, stream, event).is_ok(), is_new);
+        }
     }
 }
