@@ -167,8 +167,8 @@ impl Problem {
                 "lease reads are off at the leader: start all nodes with --lease-reads-drift-percent, or use \
                  consistency=linearizable",
             ),
-            NodeFailure::Rejection(Rejection::NothingApplied { last_index, is_forgetful }) => {
-                if last_index > Index::ZERO {
+            NodeFailure::Rejection(Rejection::NothingApplied { last_index, is_forgetful, has_leader }) => {
+if last_index > Index::ZERO && has_leader { Problem::nothing_applied("it is still catching up with its leader") } else if last_index > Index::ZERO {
                     Problem::nothing_applied(&format!(
                         "it has not applied entries 1 to {last_index} of its log. It needs a leader for that. If a \
                          majority of the disks is lost, `mini-raft recover` saves all its entries"

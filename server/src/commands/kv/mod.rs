@@ -12,7 +12,7 @@ use anyhow::{Context, bail};
 use bytes::Bytes;
 use clap::ValueEnum;
 use data_encoding::BASE64;
-use mini_raft_node::client::kv::{FetchedValue, RequestedConsistency, Served, WriteCondition, WriteReceipt};
+use mini_raft_node::client::kv::{FetchedValue, RequestedConsistency, WriteCondition, WriteReceipt};
 use serde_json::{Map, Value, json};
 
 use crate::output::pipe;
@@ -140,7 +140,7 @@ pub(crate) fn get(args: &GetArgs) -> anyhow::Result<ExitCode> {
     let found = runtime::block_on(async {
         let found = client.get(&args.key, args.consistency.into()).await?;
         if found.is_none() && args.consistency == ConsistencyArg::Stale {
-            stale::check(&mut client, &Served::default()).await?;
+            stale::check_miss(&mut client).await?;
         }
         Ok(found)
     })?;

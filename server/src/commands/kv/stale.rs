@@ -14,7 +14,31 @@ pub(super) async fn check(client: &mut ClusterClient, served: &Served) -> anyhow
     let status = client.status().await.ok();
     // A proxy may have passed this request to another node.
     let status = status.filter(|status| served.by.as_ref().is_none_or(|by| *by == status.id));
-    if let Some(warning) = warning_about(served, status.as_ref())? {
+    warn(served, status.as_ref())
+}
+
+/// Like [`check`], for a stale read that has not found its key.
+///
+/// # Errors
+/// Also if the key may be in entries that the node cannot apply. It may have served that key before a crash.
+pub(super) async fn check_miss(client: &mut ClusterClient) -> anyhow::Result<()> {
+    let status = client.status().await.ok();
+    if let Some(status) = &status
+        && status.leader.is_none()
+        && status.last_applied < status.last_index
+    {
+        let why = unapplied(status.last_applied, status);
+        return Err(cannot_tell(&harmless(&status.id), &why).into());
+    }
+    warn(&Served::default(), status.as_ref())
+}
+
+fn cannot_tell(node: &str, why: &str) -> CallFailure {
+    CallFailure::Unavailable(format!("{node} cannot tell which keys exist, so ask another node: {why}"))
+}
+
+fn warn(served: &Served, status: Option<&NodeStatus>) -> anyhow::Result<()> {
+    if let Some(warning) = warning_about(served, status)? {
         pipe::to_stderr(&format!("warning: {warning}\n"))?;
     }
     Ok(())
@@ -32,9 +56,7 @@ fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<
             Some(status) if status.forgetful && !status.joining => "it has lost its disk".to_owned(),
             _ => "it has applied no entry yet".to_owned(),
         };
-        return Err(CallFailure::Unavailable(format!(
-            "{node} cannot tell which keys exist, so ask another node: {why}"
-        )));
+        return Err(cannot_tell(&node, &why));
     }
     let (Some(applied), Some(status)) = (applied, status) else {
         return Ok(Some(format!("keys may be missing or old: {node} did not report its status")));

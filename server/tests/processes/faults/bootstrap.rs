@@ -135,6 +135,10 @@ fn the_rescue_export_fails_or_says_what_it_lacks() {
     let (code, keys, said) = export(&test, "node-0");
     assert_eq!((code, keys), (Some(0), Some(1)), "{said}");
     assert!(said.contains(&format!("has not applied entries {} to", snapshot + 1)), "{said}");
+    for (key, code) in [("early", 0), ("late", 3)] {
+        let read = run(&test, "node-0", &["get", key, "--consistency", "stale"]);
+        assert_eq!(read.status.code(), Some(code), "{read:?}");
+    }
 
     test.kill("node-0");
     test.spawn("node-1");

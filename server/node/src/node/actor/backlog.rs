@@ -84,7 +84,8 @@ impl Actor {
         } else if self.committed.applied() == Index::ZERO {
             let last_index = self.node.log().last().index;
             let is_forgetful = self.node.forgets().is_some();
-            answer.tell(Err(Rejection::NothingApplied { last_index, is_forgetful }));
+            let has_leader = self.leader().is_some();
+            answer.tell(Err(Rejection::NothingApplied { last_index, is_forgetful, has_leader }));
         } else {
             answer.tell(Ok(self.query_store(&query)));
         }

@@ -189,6 +189,8 @@ pub enum Rejection {
         last_index: Index,
         /// Whether the node began with an empty disk, and was not admitted yet.
         is_forgetful: bool,
+        /// Whether the node knows a leader, and so will catch up.
+        has_leader: bool,
     },
     /// A transfer of leadership failed, for this reason.
     TransferFailed(Arc<str>),
