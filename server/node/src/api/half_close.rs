@@ -23,13 +23,20 @@ impl EndsWithInput {
     /// A change of the members may wait long for another, and holds up the next. It must not surprise an operator who has
     /// given it up.
     pub(super) fn note_request(&self, uri: &Uri) {
-        self.0.store(matches!(uri.path(), "/v1/members" | "/raft/v1/members"), Ordering::Relaxed);
+        self.0.store(changes_members(uri.path()), Ordering::Relaxed);
     }
 
     /// A stream of events holds one of a few slots.
     pub(super) fn note_answer(&self, answer: &Response) {
         let is_stream = answer.headers().get(CONTENT_TYPE).is_some_and(|kind| kind == "text/event-stream");
         self.0.store(is_stream, Ordering::Relaxed);
+    }
+}
+
+fn changes_members(path: &str) -> bool {
+    match path.strip_prefix("/v1/cluster/") {
+        Some(relayed) => matches!(relayed.split_once('/'), Some((_, "members"))),
+        None => matches!(path, "/v1/members" | "/raft/v1/members"),
     }
 }
 

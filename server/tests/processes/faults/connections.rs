@@ -174,10 +174,13 @@ fn a_waiting_change_of_the_members_ends_with_its_client() {
     let body = format!(r#"{{"remove":["{follower}"]}}"#);
     let head = "POST /v1/members HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json";
     let request = format!("{head}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
-    let mut abandoned = connect(&test.url(&leader));
-    abandoned.write_all(request.as_bytes()).expect("it is sent");
-    abandoned.shutdown(std::net::Shutdown::Write).expect("a socket");
-    assert_eq!(until_closed(&mut abandoned), "");
+    let relayed = request.replace("/v1/", &format!("/v1/cluster/{leader}/"));
+    for request in [&request, &relayed] {
+        let mut abandoned = connect(&test.url(&leader));
+        abandoned.write_all(request.as_bytes()).expect("it is sent");
+        abandoned.shutdown(std::net::Shutdown::Write).expect("a socket");
+        assert_eq!(until_closed(&mut abandoned), "");
+    }
 
     let mut repeated = connect(&test.url(&leader));
     repeated.write_all(request.as_bytes()).expect("it is sent");
