@@ -14,7 +14,7 @@ use super::etag::{self, ConditionalRead, condition_of};
 use super::idempotency;
 use super::list_body;
 use super::problem::Problem;
-use super::request::{self, ForwardOnly, options_of, read_body, without_body, without_range};
+use super::request::{self, ForwardOnly, options_of, read_body, refuse_range, without_body};
 use crate::node::{CompletedRead, Consistency, NodeFailure, Query, ReadResult};
 use crate::platform::spawn_blocking;
 use crate::store::command::{KEY_MAX, VALUE_MAX};
@@ -70,8 +70,7 @@ pub(super) async fn put(State(app): State<App>, request: Request) -> Result<Resp
         return Err(unreachable_key(&key));
     }
     let condition = condition_of(&head.headers)?;
-    // Refuses `Content-Range`: a change cannot be made in parts.
-    without_range(&head.headers)?;
+    refuse_range(&head.headers)?;
     let value = read_body(body, VALUE_MAX).await?;
     let request = idempotency::key_of(&head.headers)?.map(str::to_owned);
     let is_large = value.len() > LARGE;
@@ -93,8 +92,7 @@ pub(super) async fn delete(State(app): State<App>, request: Request) -> Result<R
     let key = key_of(&head.uri)?;
     options_of::<ForwardOnly>(&head.uri)?;
     let condition = condition_of(&head.headers)?;
-    // Refuses `Content-Range`: a change cannot be made in parts.
-    without_range(&head.headers)?;
+    refuse_range(&head.headers)?;
     without_body(body).await?;
     let request = idempotency::key_of(&head.headers)?.map(str::to_owned);
     write(&app, &head, Encoded::of(request, StoreOp::Delete { key: &key, condition })).await

@@ -73,7 +73,7 @@ pub(super) async fn read_body_within(
 }
 
 /// Refuses a request that is meant for a part of its target (RFC 9110, 14.5). It would be applied to all of it.
-pub(super) fn without_range(headers: &HeaderMap) -> Result<(), Problem> {
+pub(super) fn refuse_range(headers: &HeaderMap) -> Result<(), Problem> {
     if headers.contains_key(header::CONTENT_RANGE) {
         return Err(Problem::bad_request(
             "a change cannot be made in parts: send all of it, without Content-Range",
@@ -116,8 +116,7 @@ fn cause(error: &dyn std::error::Error) -> String {
 /// Parses a JSON body of at most 64 KiB. An empty one means `{}`.
 pub(super) async fn json_of<T: DeserializeOwned>(request: Request) -> Result<T, Problem> {
     let (head, body) = request.into_parts();
-    // Refuses `Content-Range`: a change cannot be made in parts.
-    without_range(&head.headers)?;
+    refuse_range(&head.headers)?;
     let kind = head.headers.get(header::CONTENT_TYPE).map(|kind| kind.to_str().unwrap_or_default());
     if kind.is_some_and(|kind| !kind.starts_with("application/json")) {
         let detail = "the body must be JSON, with Content-Type: application/json";

@@ -80,7 +80,7 @@ impl LeaderContact {
 
     /// Notes the loss of this leader, and returns whether that is news. A node that may not stand for election notices
     /// the loss again at each election timeout.
-    fn loses(&mut self, leader: NodeId) -> bool {
+    fn note_loss(&mut self, leader: NodeId) -> bool {
         self.lost.replace(leader) != Some(leader)
     }
 }
@@ -138,8 +138,10 @@ impl Actor {
                 Fact::TransferAborted { to, why } => {
                     tracing::warn!(%to, "leadership was not handed over to {to}: {why}");
                 }
-                // The timeout may repeat. `loses` notes the loss, and is true only the first time.
-                Fact::ElectionTimedOut { leader: Some(leader) } if self.leadership.heard.loses(*leader) => {
+                // The timeout may repeat. `note_loss` is true only the first time.
+                Fact::ElectionTimedOut { leader: Some(leader) }
+                    if self.leadership.heard.note_loss(*leader) =>
+                {
                     let ms = self.now().0.saturating_sub(self.leadership.heard.leader_at.0) / 1000;
                     tracing::warn!(%leader, ms, "lost the leader: nothing was heard of {leader} for {ms} ms");
                 }
@@ -182,8 +184,11 @@ mod tests {
     #[test]
     fn a_loss_is_logged_once_until_a_leader_is_heard_again() {
         let (mut heard, leader) = (LeaderContact::default(), NodeId(1));
-        assert_eq!([heard.loses(leader), heard.loses(leader), heard.loses(leader)], [true, false, false]);
+        assert_eq!(
+            [heard.note_loss(leader), heard.note_loss(leader), heard.note_loss(leader)],
+            [true, false, false]
+        );
         heard.leader(Micros::from_millis(7));
-        assert_eq!([heard.loses(leader), heard.loses(leader)], [true, false]);
+        assert_eq!([heard.note_loss(leader), heard.note_loss(leader)], [true, false]);
     }
 }
