@@ -112,7 +112,7 @@ pageTest("A line drawn across the stage partitions the cluster, until it is heal
 
 /** Moves a finger around node-2. Chromium takes that for a fling, and ignores a tap that follows it. */
 async function swipeAroundNode(page) {
-  await page.locator(".run").evaluate((run) => run.scrollTo(0, 0));
+  await page.evaluate(() => scrollTo(0, 0));
   const node = await page.locator("[data-node='node-2'] circle").first().boundingBox();
   const stage = await page.locator(".stage-svg").boundingBox();
   const [right, bottom] = [stage.x + stage.width - 3, stage.y + stage.height - 3];

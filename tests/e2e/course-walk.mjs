@@ -2,11 +2,12 @@
 
 import { overlaps } from "./overlaps.mjs";
 
-/** Puts `look` and `walk` into the window of a page. `translate` gives the names of buttons in the page's language. */
+/** Puts `look`, `walk` and `excess` into the window of a page. `translate` gives the names of buttons in the page's language. */
 export function installWalk(page, translate = (english) => english) {
-  const names = Object.fromEntries(["Read on", "Finish the course", "Hint"].map((name) => [name, translate(name)]));
+  const names = Object.fromEntries(["Finish the course", "Hint"].map((name) => [name, translate(name)]));
   return page.evaluate(`
-    window.look = () => [...(${cutWords})(), ...(${overlaps})(), ...(innerWidth < innerHeight ? (${lookAtPhone})() : [])];
+    window.look = () => [...(${cutWords})(), ...(${overlaps})(), ...(innerWidth < innerHeight || innerHeight <= 560 ? (${lookAtSmallWindow})() : [])];
+    window.excess = () => document.documentElement.scrollHeight - innerHeight;
     window.walk = (answers) => (${walk})(${JSON.stringify(names)}, answers); 0`);
 }
 
@@ -20,7 +21,7 @@ function cutWords() {
     const range = new Range();
     range.selectNode(text);
     const words = range.getBoundingClientRect();
-    for (let box = owner; box && !box.matches(".lesson-body"); box = box.parentElement) {
+    for (let box = owner; box; box = box.parentElement) {
       const { overflowX, overflowY, clipPath, position } = getComputedStyle(box);
       if (clipPath !== "none" || /auto|scroll/.test(overflowX + overflowY)) break;
       const { left, right, top, bottom } = box.getBoundingClientRect();
@@ -35,53 +36,58 @@ function cutWords() {
   return faults;
 }
 
-/** Returns what is cut, covered, too small or out of sight, on an upright screen. */
-function lookAtPhone() {
+/** Returns what is cut, too small, or covered wherever the page is scrolled to. */
+function lookAtSmallWindow() {
   const faults = [];
   const all = (selector) => [...document.querySelectorAll(selector)].filter((it) => it.checkVisibility({ visibilityProperty: true }) && !it.closest("[inert], .for-screen-readers, .skip"));
   const name = (it) => `${it.getAttribute("class") ?? it.localName} “${it.textContent.slice(0, 24)}”`;
   const root = document.documentElement;
-  if (root.scrollHeight > innerHeight || root.scrollWidth > innerWidth) faults.push("the page scrolls");
+  if (root.scrollWidth > innerWidth) faults.push("the page scrolls sideways");
+  for (const box of all(".beside, .simple-sidebar, .simple-scroll, .lesson-body, .lesson-say, .lesson-now")) {
+    if (getComputedStyle(box).overflowY !== "visible" && box.scrollHeight > box.clientHeight + 3) faults.push(`${name(box)} hides its end`);
+  }
 
-  for (const run of all(".run")) if (run.scrollHeight > run.clientHeight + 1) faults.push(`the run has ${run.scrollHeight - run.clientHeight} px too many`);
-  const inSight = all(".node-body, .stage-actions > button, .lesson > footer > button, .foot button:not(li > *), .caption p, .experiment, .simple-row > .simple-name");
-  for (const part of inSight) {
+  const isTiny = innerHeight <= 256;
+  for (const part of isTiny ? all(".foot, .card > footer, .experiment, .requests, .inspector, .faq-answer, .notices") : []) {
+    if (/fixed|sticky/.test(getComputedStyle(part).position)) faults.push(`${name(part)} is pinned`);
+  }
+  for (const server of all(".node-body")) if (server.getBoundingClientRect().width < 40) faults.push("a server is too small to hit");
+
+  const pinned = ".card > footer > button, .foot button:not(li > *)";
+  const words = ".caption p, .experiment, .notice, .faq-answer > p, .card h2, .lesson-say, .lesson-list > li, .lesson-question label, .lesson-status button";
+  const scrolled = scrollY;
+  for (const part of all(`${pinned}, ${words}, .node-body, .stage-actions > button, .simple-row > .simple-name`)) {
+    // What is pinned must be in sight at the top of the page. A reader scrolls to the rest.
+    const { y, height } = part.getBoundingClientRect();
+    scrollTo(0, part.matches(pinned) && !isTiny ? 0 : scrollY + y - Math.max(0, (innerHeight - height) / 4));
     const { left, right, top, bottom } = part.getBoundingClientRect();
-    const onTop = document.elementFromPoint((left + right) / 2, (top + bottom) / 2);
-    if (left < -1 || top < -1 || right > innerWidth + 1 || bottom > innerHeight + 1) faults.push(`${name(part)} is off the screen`);
+    const end = Math.min(bottom, top + innerHeight);
+    const onTop = document.elementFromPoint((left + right) / 2, (top + end) / 2);
+    if (left < -1 || top < -1 || right > innerWidth + 1 || end > innerHeight + 1) faults.push(`${name(part)} is off the screen`);
     else if (!(part.closest(".node") ?? part).contains(onTop)) faults.push(`${name(part)} is under ${name(onTop)}`);
     if (part.matches("button, p") && (part.scrollWidth > part.clientWidth + 1 || part.scrollHeight > part.clientHeight + 2)) faults.push(`${name(part)} is cut`);
   }
+  scrollTo(0, scrolled);
 
-  for (const choice of all('[data-logs="false"] > [data-sign="wrong"]')) faults.push(`${name(choice)} is wrong, and nobody chose it`);
+  for (const choice of innerWidth <= 480 ? all('[data-logs="false"] > [data-sign="wrong"]') : []) faults.push(`${name(choice)} is wrong, and nobody chose it`);
 
-  const body = document.querySelector(".lesson-body");
   const texts = document.createTreeWalker(document.querySelector(".page"), NodeFilter.SHOW_TEXT);
-  let isBlank = body !== null;
   while (texts.nextNode()) {
     const { currentNode: text, currentNode: { parentElement: owner } } = texts;
     if (!text.data.trim() || !owner.checkVisibility() || owner.closest("[inert], title, .for-screen-readers, .message")) continue;
     const scale = owner.getScreenCTM?.();
     const size = parseFloat(getComputedStyle(owner).fontSize) * (scale ? Math.hypot(scale.c, scale.d) : 1);
     if (size < 10.95) faults.push(`${name(owner)} has ${size.toFixed(1)} px`);
-    if (!body?.contains(owner)) continue;
-    const [range, box] = [new Range(), body.getBoundingClientRect()];
-    range.selectNode(text);
-    const pageOf = (x) => Math.floor((x - box.left + body.scrollLeft) / box.width);
-    const isCut = (line) => line.width > 1 && (line.bottom > box.bottom + 1 || pageOf(line.left + 0.5) !== pageOf(line.right - 0.5));
-    if ([...range.getClientRects()].some(isCut)) faults.push(`${name(owner)} is cut`);
-    isBlank &&= ![...range.getClientRects()].some((line) => line.left >= box.left && line.right <= box.right);
   }
-  if (isBlank) faults.push("the page of the card is blank");
   return faults;
 }
 
 /**
  * Shows every page of every step, and every hint. It answers as `answers` says, and otherwise marks everything. Returns the
- * faults, the right answers, the verdicts, and the number of pages.
+ * faults, the right answers, the verdicts, the number of pages, and the ordinary cards that make the page scroll.
  */
 async function walk(names, answers = {}) {
-  const found = { faults: [], right: {}, verdicts: [], pages: 0 };
+  const found = { faults: [], right: {}, verdicts: [], pages: 0, long: [] };
   const one = (selector) => document.querySelector(`.lesson ${selector}`);
   const all = (selector) => [...document.querySelectorAll(`.lesson ${selector}`)];
   const named = (name) => all("button:not(.lesson-place)").find((button) => button.textContent === names[name]);
@@ -90,23 +96,24 @@ async function walk(names, answers = {}) {
     const before = one("").outerHTML;
     button.click();
     while (one("").outerHTML === before) await frame();
-    // The card counts its pages in the next frame.
+    // The card scrolls into sight in the next frame.
     await frame();
     await frame();
   };
   const check = async () => {
     found.pages++;
+    if (one("").dataset.page === "card" && window.excess() > 1) found.long.push(`${location.hash} “${one(".lesson-say").textContent.slice(0, 24)}”: ${window.excess()} px`);
     found.faults.push(...window.look().map((fault) => `${location.hash} ${one("").dataset.page}: ${fault}`));
     await window.onPage?.(`${location.hash} ${one("").dataset.page}`);
   };
-  const isOnPage = (part) => innerWidth > innerHeight || Math.abs(part.getBoundingClientRect().left - one(".lesson-body").getBoundingClientRect().left) < 40;
+  const beginsInSight = (part) => {
+    const { left, top } = part.getBoundingClientRect();
+    return part.contains(document.elementFromPoint(left + 20, top + 12));
+  };
   const question = () => one("h2").textContent + one(".lesson-place").textContent.replace(/ · .*|Question.*/, "") + (found.asked ?? "");
   for (;;) {
+    if (!beginsInSight(one(".lesson-say"))) found.faults.push(`${location.hash}: the card begins out of sight`);
     await check();
-    while (one(".lesson-next").textContent === names["Read on"]) {
-      await click(one(".lesson-next"));
-      await check();
-    }
     if (named("Finish the course")) return found;
     if (one("form")) {
       found.asked = one(".lesson-say").textContent;
@@ -115,6 +122,7 @@ async function walk(names, answers = {}) {
         if (input.type === "number") Object.assign(input, { value: right?.number ?? "9" }).dispatchEvent(new Event("input", { bubbles: true }));
         else if (!right || (input.name === "prediction" && !one(".decision") ? right.marks[position] : input.type === "radio" && !one(`[name="${input.name}"]:checked`))) input.click();
       }
+      scrollTo(0, window.excess());
       await click(one(".lesson-next"));
       continue;
     }
@@ -126,7 +134,7 @@ async function walk(names, answers = {}) {
     }
     while (page === "task" && !/^\D*(\d)\D+\1/.test(one(".lesson-hint")?.textContent)) {
       await click(named("Hint"));
-      if (!isOnPage(one(".lesson-hint"))) found.faults.push(`${location.hash}: the hint is on another page`);
+      if (!beginsInSight(one(".lesson-hint"))) found.faults.push(`${location.hash}: the hint is out of sight`);
       await check();
     }
     const next = one(".lesson-steps li:has([aria-current]) + li button");

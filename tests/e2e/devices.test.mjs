@@ -92,9 +92,9 @@ pageTest("The page does not scroll when a pressed button disappears", LOW_PHONE,
   const heal = page.getByRole("button", { name: "Heal all" });
   await eventually(page, "a link is cut", () => document.querySelector("[data-link][data-cut='true']"));
   await heal.evaluate((button) => button.scrollIntoView({ block: "start" }));
-  const before = await page.locator(".run").evaluate((run) => run.scrollTop);
+  const before = await page.evaluate(() => scrollY);
   assert.ok(before > 100);
   await heal.dispatchEvent("click");
   await eventually(page, "the stage has the focus", () => document.activeElement.matches(".stage-svg"));
-  assert.equal(await page.locator(".run").evaluate((run) => run.scrollTop), before);
+  assert.equal(await page.evaluate(() => scrollY), before);
 });

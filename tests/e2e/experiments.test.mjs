@@ -37,6 +37,7 @@ async function followCard({ page }) {
     }
     results.add(await card.locator(".experiment-success", { hasText: "✓" }).textContent());
     assert.deepEqual(await page.evaluate(() => window.look()), [], await card.textContent());
+    assert.equal(await page.evaluate(() => window.excess()), 0, await card.textContent());
     if (dot === dots[4]) await holds(page, "city", "Seoul");
   }
   for (const name of ["Send Paris", "Send Rome"]) assert.ok(pressed.includes(name), `a double click took two steps: ${pressed}`);

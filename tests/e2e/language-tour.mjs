@@ -8,16 +8,10 @@ export async function tour(page, seen = () => {}) {
   let mayScroll = false;
   const look = async (place, isCovered = false) => {
     await frame(page);
-    // On a phone, a notice has a row of its own, and the run scrolls until the visitor closes it.
-    const [notice, run] = await page.evaluate(() => [".notice", ".run"].map((it) => document.querySelector(it)?.getBoundingClientRect().toJSON()));
-    if (mayScroll && !isCovered && notice && notice.top >= run.bottom) {
-      await look(`${place}, with a notice`, true);
-      await click(".notice > .square");
-      await frame(page);
-    }
     const found = await page.evaluate(() => window.look());
-    // A menu or a dialog covers the page on purpose. With longer words, a phone may scroll the run of a lecture or of practice.
-    const isMeant = (fault) => (isCovered && fault.includes(" is under ")) || (mayScroll && fault.startsWith("the run has"));
+    if (!mayScroll && (await page.evaluate(() => window.excess() > 1))) found.push("the page scrolls");
+    // A menu or a dialog covers the page on purpose.
+    const isMeant = (fault) => isCovered && fault.includes(" is under ");
     faults.push(...found.filter((fault) => !isMeant(fault)).map((fault) => `${place}: ${fault}`));
     await seen(place);
   };
@@ -72,8 +66,8 @@ export async function tour(page, seen = () => {}) {
   }
   await visit("all lessons", ".lesson-place");
   await open("lesson=16.7");
-  // On a phone, the button first turns the pages of the card.
-  while (!(await page.locator("#ending[open]").count())) await click(".lesson-next");
+  await click(".lesson-next");
+  await page.locator("#ending[open]").waitFor();
   await look("the ending", true);
   await page.keyboard.press("Escape");
 

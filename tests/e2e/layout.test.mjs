@@ -2,12 +2,46 @@
 
 import assert from "node:assert/strict";
 
+import { installWalk } from "./course-walk.mjs";
 import { pageTest } from "./harness.mjs";
-import { isInSight, select, send, switchView } from "./page-actions.mjs";
+import { frame, isInSight, select, send, switchView } from "./page-actions.mjs";
 
 const LAPTOP = { width: 1366, height: 650 };
 const PHONE = { width: 390, height: 844 };
 const PHONE_SIDEWAYS = { width: 844, height: 390 };
+const SMALL_PHONE = { width: 360, height: 640 };
+const AT_200_PERCENT = { width: 683, height: 325 };
+const AT_400_PERCENT = { width: 320, height: 256 };
+
+/** A link to each kind of view. Those with a moment open with a notice. */
+const VIEWS = [
+  "s=default&t=3000000&view=play",
+  "view=learn",
+  "s=default&t=900000&view=laboratory",
+  "s=paper_figure8_d&view=play",
+  "faq=returning-server",
+  "break=commit-only-current-term",
+  "decide=2",
+  "lesson=6.2",
+  "lesson=16.6",
+];
+
+async function open(page, link) {
+  await page.evaluate((link) => (location.hash = link), link);
+  await frame(page);
+  await frame(page);
+}
+
+/** Returns what is cut or covered in any kind of view. */
+async function faultsOfViews(page) {
+  await installWalk(page);
+  const faults = [];
+  for (const link of VIEWS) {
+    await open(page, link);
+    faults.push(...(await page.evaluate(() => window.look())).map((fault) => `${link}: ${fault}`));
+  }
+  return faults;
+}
 
 pageTest("The stage has the same box in every view and at every step of a lesson", { viewport: LAPTOP, fragment: "#lesson=5" }, async ({ page }) => {
   const box = () => page.locator(".ring").boundingBox();
@@ -25,7 +59,7 @@ pageTest("The stage has the same box in every view and at every step of a lesson
   }
 });
 
-for (const viewport of [LAPTOP, PHONE, PHONE_SIDEWAYS]) {
+for (const viewport of [LAPTOP, PHONE]) {
   pageTest(`Send and Play stay in sight when a server is selected, at ${viewport.width} pixels`, { viewport, fragment: "#s=default&t=3000000" }, async ({ page }) => {
     for (const [view, name] of [["Play", "node-0"], ["Laboratory", "node-1"]]) {
       await switchView(page, view);
@@ -86,4 +120,87 @@ pageTest("A notice makes way for the keyboard", { viewport: LAPTOP, fragment: "#
   assert.ok(await isCovered());
   await page.locator(".hint").press("Tab");
   assert.ok(!(await isCovered()));
+});
+
+const STILL = { reducedMotion: "reduce", fragment: "#lesson=0" };
+
+for (const viewport of [AT_400_PERCENT, AT_200_PERCENT]) {
+  pageTest(`Nothing in the course is cut or covered at ${viewport.width} × ${viewport.height}`, { ...STILL, viewport, frameMs: 0 }, async ({ page }) => {
+    await installWalk(page);
+    const { faults, pages } = await page.evaluate(() => window.walk());
+    assert.deepEqual(faults, []);
+    assert.ok(pages > 200, `${pages} pages`);
+  });
+}
+
+for (const viewport of [AT_400_PERCENT, AT_200_PERCENT, SMALL_PHONE, PHONE_SIDEWAYS]) {
+  pageTest(`No view is cut or covered at ${viewport.width} × ${viewport.height}, also with wider text spacing`, { ...STILL, viewport }, async ({ page }) => {
+    assert.deepEqual(await faultsOfViews(page), []);
+    await page.evaluate(() => {
+      // The values of WCAG 1.4.12. The words in a drawing are placed one by one, and keep their spacing.
+      const sheet = new CSSStyleSheet();
+      sheet.replaceSync(`
+        :not(svg, svg *) { line-height: 1.5 !important; letter-spacing: 0.12em !important; word-spacing: 0.16em !important }
+        svg { letter-spacing: 0; word-spacing: 0 }
+        p { margin-bottom: 2em !important }`);
+      document.adoptedStyleSheets = [sheet];
+    });
+    assert.deepEqual(await faultsOfViews(page), []);
+  });
+}
+
+pageTest("Words follow the browser's font size", { ...STILL, viewport: LAPTOP }, async ({ page, context }) => {
+  const browser = await context.newCDPSession(page);
+  await browser.send("Page.setFontSizes", { fontSizes: { standard: 32 } });
+  assert.deepEqual(await faultsOfViews(page), []);
+  for (const part of [".lesson-say", ".lesson-list", ".lesson-next", ".views a", ".simple-row > .simple-name"]) {
+    const size = await page.locator(part).first().evaluate((words) => parseFloat(getComputedStyle(words).fontSize));
+    assert.ok(size >= 22, `${part} has ${size} px`);
+  }
+});
+
+pageTest("Nothing covers the focus", { ...STILL, frameMs: 0 }, async ({ page }) => {
+  const cover = () => {
+    const focused = document.activeElement;
+    // Only a part of a drawing or of a panel may fit the window.
+    if (!focused.matches("a, button, input, select, summary")) return null;
+    const [{ x, y, width, height }] = focused.getClientRects();
+    return focused.contains(document.elementFromPoint(x + width / 2, y + height / 2)) ? null : focused.outerHTML;
+  };
+  for (const viewport of [AT_200_PERCENT, SMALL_PHONE]) {
+    await page.setViewportSize(viewport);
+    for (const link of ["s=default&t=900000&view=laboratory", "lesson=5.5"]) {
+      await open(page, link);
+      await page.locator(".views a").first().focus();
+      while (!(await page.locator(".foot:focus-within").count())) {
+        await page.keyboard.press("Tab");
+        assert.equal(await page.evaluate(cover), null, `${link} at ${viewport.width} pixels`);
+      }
+    }
+  }
+});
+
+pageTest("A button that plays brings the stage into sight", { viewport: AT_400_PERCENT, speed: 0, fragment: "#lesson=5.5" }, async ({ page }) => {
+  for (const [link, name] of [["lesson=3.5", "Play the run"], ["faq=returning-server", "Show it again"]]) {
+    await open(page, link);
+    const button = page.getByRole("button", { name });
+    await button.scrollIntoViewIfNeeded();
+    assert.ok(!(await isInSight(page.locator(".ring"))), name);
+    // Measured at the click, because a verdict may come at any time after it.
+    const top = await button.evaluate((button) => {
+      button.click();
+      return document.querySelector(".ring").getBoundingClientRect().top;
+    });
+    assert.ok(Math.abs(top) < 1, `${name}: ${top}`);
+  }
+});
+
+pageTest("An embedded lesson keeps the stage and the main button in sight", STILL, async ({ page }) => {
+  for (const [width, height] of [[360, 560], [600, 560], [800, 560], [600, 790], [1140, 790]]) {
+    await page.setViewportSize({ width, height });
+    for (const step of ["5.5", "6.2", "16.6"]) {
+      await open(page, `lesson=${step}&embed=stage,logs`);
+      for (const part of [".ring", ".lesson-next"]) assert.ok(await isInSight(page.locator(part)), `${part} of ${step} at ${width} × ${height}`);
+    }
+  }
 });

@@ -132,8 +132,19 @@ pageTest("By keyboard, the main button keeps the focus, and the form is a few ke
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
   await isAt(".request *");
-  await page.getByRole("button", { name: "To the lesson" }).press("Enter");
+  await page.getByRole("button", { name: "To the lesson" }).last().press("Enter");
   await isAt(".lesson-next");
+});
+
+pageTest("A task's button is a few keys away from the top of the page and from a server", { fragment: "#lesson=8.5" }, async ({ page }) => {
+  const skipWithin = async (presses) => {
+    for (let press = 0; press < presses && !(await page.locator(".skip:focus").count()); press++) await page.keyboard.press("Tab");
+    await page.keyboard.press("Enter");
+    await page.locator(".lesson-next:focus").waitFor();
+  };
+  await skipWithin(1);
+  await page.locator('[data-node="node-0"]').focus();
+  await skipWithin(6);
 });
 
 pageTest("The page and the run outlast a reload, another view, and another scenario", { fragment: "#lesson=0" }, async ({ page }) => {
@@ -230,7 +241,7 @@ function cutOff(cards) {
     const status = copy.querySelector('.lesson-status[data-state="open"] > div');
     if (status) status.innerHTML = '<p class="lesson-state" data-state="failed">It cannot be done from here any more.</p>';
     const excess = (box) => Math.max(box.scrollHeight - box.clientHeight, box.scrollWidth - box.clientWidth);
-    const below = Math.max(...[copy, ...copy.children].map((box) => box.getBoundingClientRect().bottom)) - innerHeight;
+    const below = document.documentElement.scrollHeight - innerHeight;
     const pixels = Math.max(below, excess(copy), ...[...copy.querySelectorAll("header, footer, .lesson-say, .lesson-now")].map(excess));
     copy.remove();
     return pixels > 1 ? [`${copy.querySelector("header").textContent} (${copy.dataset.page}): ${pixels} px`] : [];

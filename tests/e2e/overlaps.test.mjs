@@ -30,15 +30,15 @@ async function visit({ scenarios, lessons, language }) {
       location.hash = `${link}&lang=${language}`;
     });
     await settle();
-    // On a phone, a notice takes a row from the run until the visitor closes it.
-    for (const dismiss of all(".notice > .square")) await click(dismiss);
   };
   const check = async (place) => {
     found.moments++;
     found.badges += all("[data-picture=count], [data-picture=tag]").length;
     const faults = window.overlaps();
-    const [run] = all('[data-view="play"] .run');
-    if (run && run.scrollHeight > run.clientHeight + 1) faults.push(`Play has ${run.scrollHeight - run.clientHeight} px too many`);
+    // Only a notice may make Play longer than its window.
+    const notice = document.querySelector(".notices").offsetHeight;
+    const excess = document.documentElement.scrollHeight - innerHeight - notice;
+    if (document.documentElement.dataset.view === "play" && excess > 1) faults.push(`Play has ${excess} px too many`);
     found.faults.push(...faults.map((fault) => `${place}: ${fault}`));
     await window.onPage?.(place);
   };

@@ -1,4 +1,4 @@
-// The page on a phone: one screen that has the servers, the logs, the words and the next action.
+// The page on a phone: one screen where the servers, the logs and the words fit, and otherwise a page that scrolls.
 
 import assert from "node:assert/strict";
 
@@ -20,7 +20,8 @@ pageTest("Nothing in the course is cut or covered, with wrong and right answers 
   await installWalk(page);
   const careless = await page.evaluate(() => window.walk());
   assert.deepEqual(careless.faults, []);
-  assert.ok(careless.pages > 250 && count(careless.verdicts, "false") > 30, `${careless.pages} pages: ${careless.verdicts}`);
+  assert.deepEqual(careless.long, []);
+  assert.ok(careless.pages > 200 && count(careless.verdicts, "false") > 30, `${careless.pages} pages: ${careless.verdicts}`);
   await page.close();
 
   const second = await newProfile();
@@ -36,6 +37,7 @@ pageTest("Play is one screen, and its form and controls wait behind buttons", { 
   await leader(page);
   await pause(page);
   await assertWhole(page);
+  assert.equal(await page.evaluate(() => window.excess()), 0);
   assert.deepEqual(await accessibilityFindings(page), []);
   assert.equal(await page.getByRole("slider").count(), 0);
 
@@ -50,28 +52,31 @@ pageTest("Play is one screen, and its form and controls wait behind buttons", { 
   await holds(page, "city", "Bergen");
   await pause(page);
   await assertWhole(page);
+  assert.equal(await page.evaluate(() => window.excess()), 0);
 
   await button(page, "More controls").tap();
   await button(page, "Teach by hand").tap();
   await button(page, "Let it run").waitFor();
-  // A notice takes its room from the run, which scrolls until the notice goes.
   await page.locator(".notice").getByText("The run that you changed is kept.").waitFor();
   for (const name of ["Learn", "Let it run"]) assert.ok(await isInSight(page.getByText(name, { exact: true })), `the notice covers ${name}`);
-  await button(page, "Dismiss").tap();
-  await page.locator(".notice").waitFor({ state: "detached" });
   await assertWhole(page);
 });
 
-pageTest("The pages of a card keep its link, and follow the focus", { ...PHONE, viewport: { width: 360, height: 600 }, fragment: "#lesson=6.2" }, async ({ page }) => {
+pageTest("A long card says that more follows, scrolls by key, and takes no answer to unseen choices", { ...PHONE, viewport: { width: 360, height: 520 }, fragment: "#lesson=6.2" }, async ({ page }) => {
   await pageIs(page, "question");
   const choice = card(page).getByLabel("node-6", { exact: true });
-  while (await button(page, "Read on").count()) await press(page, "Read on");
-  assert.ok(await isInSight(choice));
-  assert.equal(await page.evaluate(() => location.hash), "#lesson=6.2");
-  await press(page, "Back");
+  const more = page.locator(".more-below");
+  await more.waitFor();
+  for (const part of ["#lesson-title", ".lesson-next"]) assert.ok(await isInSight(page.locator(part)), part);
   assert.ok(!(await isInSight(choice)));
-  await choice.focus();
-  await button(page, "That is my prediction").waitFor();
+  await press(page, "That is my prediction");
+  assert.ok(await isInSight(choice));
+
+  await page.evaluate(() => scrollTo(0, 0));
+  await more.waitFor();
+  await page.keyboard.press("PageDown");
+  await more.waitFor({ state: "hidden" });
+  assert.ok(await isInSight(choice));
 });
 
 pageTest("A server's menu and the verdicts on a task are in sight", { ...PHONE, fragment: "#lesson=1.5" }, async ({ page }) => {
@@ -84,6 +89,7 @@ pageTest("A server's menu and the verdicts on a task are in sight", { ...PHONE, 
     await page.locator(".lesson-next").tap();
     await says(page, verdict);
     assert.ok(await isInSight(page.locator(".lesson-state")), verdict);
+    if (node === "node-0") assert.ok(await isInSight(page.locator('[data-sign="failed"]')), "the reason");
     await assertWhole(page);
     if (node === "node-0") await proceed(page);
   }
@@ -92,7 +98,8 @@ pageTest("A server's menu and the verdicts on a task are in sight", { ...PHONE, 
 pageTest("A phone held sideways has the arrangement of a laptop", { ...PHONE, viewport: { width: 667, height: 375 }, fragment: "#lesson=5.2" }, async ({ page }) => {
   await eventually(page, "the logs are beside the stage, and the words below it", () => {
     const [ring, logs, words] = [".ring", ".simple-logs", ".lesson-say"].map((it) => document.querySelector(it)?.getBoundingClientRect());
-    return words && logs.left >= ring.right && words.top >= ring.bottom && document.documentElement.scrollHeight <= innerHeight;
+    return words && logs.left >= ring.right && words.top >= ring.bottom;
   });
   assert.ok(await isInSight(page.locator(".lesson-next")));
+  assert.ok(await isInSight(page.locator(".simple-row > .simple-name").nth(4)), "the last log");
 });

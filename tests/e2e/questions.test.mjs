@@ -35,7 +35,7 @@ pageTest("A wrong answer in practice is shown on the stage", { fragment: "#pract
 });
 
 pageTest("A student is a follower by keyboard, and sees what the wrong answer causes", { fragment: "#questions=1.6", viewport: { width: 1366, height: 650 } }, async ({ page }) => {
-  const fits = () => page.locator(".lesson-now").evaluate((text) => text.scrollHeight <= text.clientHeight);
+  const fits = () => page.evaluate(() => document.documentElement.scrollHeight <= innerHeight);
   await says(page, "You are node-4");
   for (const index of [5, 6]) await card(page).getByRole("checkbox", { name: `Remove entry ${index} of term 2` }).press("Space");
   assert.ok(await card(page).getByLabel("Accept").isChecked());

@@ -112,17 +112,20 @@ pageTest("Without persistent storage, the page reminds the student to save", { o
   assert.equal(await page.evaluate(() => window.asked), undefined, "there is nothing to lose yet");
   await solve(page);
   await press(page, "Next");
-  await says(page, "This browser may delete your progress");
-  assert.deepEqual(await accessibilityFindings(page), []);
-  const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Save it as a file")]);
-  assert.deepEqual(JSON.parse(await readFile(await download.path(), "utf8")).lessons["01_first_leader"].solved, [0]);
+  await pageIs(page, "idea");
+  assert.equal(await card(page).getByText("This browser may delete your progress").count(), 0);
   await openCourse(page);
   await course(page).getByText("This browser may delete your progress").waitFor();
+  assert.deepEqual(await accessibilityFindings(page), []);
+  const [download] = await Promise.all([page.waitForEvent("download"), course(page).getByRole("button", { name: "Save it as a file" }).click()]);
+  assert.deepEqual(JSON.parse(await readFile(await download.path(), "utf8")).lessons["01_first_leader"].solved, [0]);
 
   await page.reload();
-  await says(page, "This browser may delete your progress");
+  await openCourse(page);
+  await course(page).getByText("This browser may delete your progress").waitFor();
   await frame(page);
   assert.equal(await page.evaluate(() => window.asked), undefined, "old results are no reason to ask again");
+  await page.keyboard.press("Escape");
   await openPage("#lesson=1.2");
   await predict(page, "node-1");
   await eventually(page, "the request for persistent storage", () => window.asked);

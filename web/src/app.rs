@@ -7,7 +7,6 @@ use mini_raft_presenter::links::fragment;
 use mini_raft_presenter::msg::{Msg, PageView};
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
 use mini_raft_presenter::session::PageSession;
-use mini_raft_presenter::t;
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
 use crate::panels::author::Author;
@@ -23,7 +22,7 @@ use crate::panels::faq::{Faq, TakeOverButton};
 use crate::panels::handout::Handout;
 use crate::panels::help::Help;
 use crate::panels::intro::Intro;
-use crate::panels::lesson::{Lesson, UnsentAnswer};
+use crate::panels::lesson::{Lesson, SkipToLesson, UnsentAnswer};
 use crate::panels::logs::Logs;
 use crate::panels::message_log::{Findings, Line, MessageLogSide};
 use crate::panels::notice::Notice;
@@ -44,7 +43,7 @@ use crate::state::{
     Dispatcher, LanguageChoice, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress,
     set_root_attribute, use_dispatcher, use_preferences, use_run, use_shared,
 };
-use crate::ui::{For, InEnglish};
+use crate::ui::{For, InEnglish, MoreBelow, watch_size};
 use crate::{frame_loop, keyboard};
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
@@ -133,12 +132,16 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     let subject =
         move || (shared.are_logs_the_subject.get() && !shared.shows(Part::Laboratory)).then_some("logs");
     let drawer = OpenDrawer::default();
+    // The foot may have several rows, and the style sheet pins other parts above it.
+    let foot_height = RwSignal::new(0.0);
+    let foot_resized = move |_, height: f64| foot_height.set(height);
     view! {
         <div
             class="page"
             data-panels=panels
             data-subject=subject
             data-message-log=move || shared.shows_message_log().then_some("")
+            style=("--foot-height", move || format!("{}px", foot_height.get()))
             data-drawer=move || drawer.name()
             on:click=move |click| drawer.close_after_click(&click)
             on:submit:capture=move |_| drawer.close()
@@ -148,7 +151,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             <Notice/>
             <Cards/>
             <Run/>
-            <div class="foot">
+            <div class="foot" use:watch_size=foot_resized>
                 <Playback/>
                 <DrawerButtons open=drawer/>
                 <Show when=move || has_moves() && !shared.shows(Part::Laboratory) fallback=Timeline><Moves/></Show>
@@ -157,6 +160,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
                 <Show when=move || view.get() == PageView::Play><LearnButton/></Show>
                 <Show when=move || shared.faq_entry.read().is_some()><TakeOverButton/></Show>
             </div>
+            <MoreBelow/>
             <Author/>
             <Compare/>
             <Course/>
@@ -221,7 +225,7 @@ fn Run() -> impl IntoView {
                     <Show when=move || !shared.shows_message_log()><RequestForm/></Show>
                     <Show when=move || !has_all()><Checks/></Show>
                 </div>
-                <button class="skip" type="button" on:click=|_| browser::focus(".lesson-next")>{t!("To the lesson")}</button>
+                <SkipToLesson/>
             </div>
         </div>
     }

@@ -7,7 +7,7 @@ use leptos::task::spawn_local;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, FocusOptions, HtmlElement};
 
-use super::{delay, find, find_all, is_in_frame, listen, reveal};
+use super::{delay, find, find_all, listen, reveal};
 
 /// The stage. It gets the focus only in place of an element that disappears.
 const STAGE: &str = ".stage-svg";
@@ -22,6 +22,11 @@ pub fn focus(selector: &str) {
 /// Like [`focus`], but first waits until the page shows the effects of all `Msg`s sent so far.
 pub fn focus_once_drawn(selector: &'static str) {
     once_drawn(Box::new(move || focus(selector)));
+}
+
+/// Like [`focus_once_drawn`], where the eye needs something else first, such as the words above a button.
+pub fn focus_without_scrolling(selector: &'static str) {
+    once_drawn(Box::new(move || move_focus(selector, true)));
 }
 
 /// Like [`focus_once_drawn`], with the first of these selectors that matches an element then.
@@ -73,11 +78,13 @@ fn move_focus(selector: &str, is_rescue: bool) {
 }
 
 fn give_focus(element: &HtmlElement, scrolls: bool) {
-    // In a frame, the browser would scroll the page around it too.
+    // The browser would ignore what is pinned, and scroll the page around a frame too.
     let options = FocusOptions::new();
-    options.set_prevent_scroll(!scrolls || is_in_frame());
+    options.set_prevent_scroll(true);
+    IS_GIVEN.set(true);
     let _ = element.focus_with_options(&options);
-    if scrolls && is_in_frame() {
+    IS_GIVEN.set(false);
+    if scrolls {
         reveal(element);
     }
 }
@@ -98,6 +105,8 @@ enum InputDevice {
 thread_local! {
     /// `None` while only the page or the browser can move the focus.
     static MEANS: Cell<Option<InputDevice>> = const { Cell::new(None) };
+    /// Whether the page itself is moving the focus. It then decides whether to scroll.
+    static IS_GIVEN: Cell<bool> = const { Cell::new(false) };
 }
 
 /// From now on, marks controls that get the focus by a click with `data-pointed`. On these, the space bar plays and
@@ -128,6 +137,10 @@ pub fn follow_focus() {
         let Some(focused) = element_of(&event) else { return };
         if let Some(means) = MEANS.get() {
             mark(&focused, means);
+        }
+        // For the browser, an element under a pinned one is in sight.
+        if MEANS.get() == Some(InputDevice::Keyboard) && !IS_GIVEN.get() {
+            reveal(&focused);
         }
         close_popover_beside(&focused);
     });

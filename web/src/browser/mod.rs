@@ -35,7 +35,8 @@ pub use self::address::{
 pub use self::clipboard::copy;
 pub use self::files::{download, on_file};
 pub use self::focus::{
-    catch_focus, focus, focus_beside, focus_first_once_drawn, focus_once_drawn, follow_focus,
+    catch_focus, focus, focus_beside, focus_first_once_drawn, focus_once_drawn, focus_without_scrolling,
+    follow_focus,
 };
 pub use self::forms::submit_forms;
 pub use self::image_export::{PictureFormat, save_picture};
@@ -51,7 +52,9 @@ pub use self::one_file::save_page;
 pub use self::storage::{Storage, is_storage_persistent, on_stored, persist_storage};
 pub use self::tab_storage::{store_bookmark, store_in_tab, take_bookmark};
 pub use self::tooltip::{explain_terms, is_term_in_use};
-pub use self::viewport::{is_in_frame, reveal};
+pub use self::viewport::{
+    fold_height, is_in_frame, page_scrolls, reveal, reveal_first, reveal_in, reveal_stage,
+};
 pub use self::worker::{WebWorker, run_worker};
 
 /// Calls `handle` with each event of this name, for as long as the target exists. It gets an event before the elements

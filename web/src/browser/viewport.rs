@@ -2,7 +2,12 @@
 
 use leptos::prelude::{document, window};
 use wasm_bindgen::JsCast;
-use web_sys::{DomRect, Element, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+use web_sys::{DomRect, Element, HtmlElement};
+
+use super::{find, find_all};
+
+/// What a layout may pin to the bottom of the window, or of a column that scrolls.
+const PINNED: &str = ".foot, .card > footer, .experiment, .requests, .inspector";
 
 /// Whether the page is inside another one.
 pub fn is_in_frame() -> bool {
@@ -26,37 +31,90 @@ pub(super) fn area_on_screen(element: &Element) -> DomRect {
     area
 }
 
-/// Scrolls just far enough to show an element. Unlike `scrollIntoView`, this never moves a page that embeds this one.
+/// Whether the page is longer than its window.
+pub fn page_scrolls() -> bool {
+    document().document_element().is_some_and(|root| root.scroll_height() > root.client_height() + 1)
+}
+
+/// Returns how far above the window's bottom the page goes out of sight. `None` if its end is in sight.
+pub fn fold_height() -> Option<f64> {
+    /// So little is only the margin of the last line.
+    const MARGIN_PX: i32 = 4;
+    let root = document().document_element()?;
+    let below = root.scroll_height() - root.client_height() - root.scroll_top();
+    let stage = find(".stage")?;
+    (below > MARGIN_PX).then(|| pinned_height(&root, &stage))
+}
+
+/// Brings the servers into sight. A button that plays calls this.
+pub fn reveal_stage() {
+    reveal_first(".ring");
+}
+
+/// Reveals the first element that matches the selector, if there is one.
+pub fn reveal_first(selector: &str) {
+    if let Some(element) = find(selector) {
+        reveal(&element);
+    }
+}
+
+/// Scrolls just far enough to show an element. Unlike `scrollIntoView`, this keeps it clear of what is pinned, and never
+/// moves a page that embeds this one.
 pub fn reveal(element: &Element) {
-    if !is_in_frame() {
-        let nearest = ScrollIntoViewOptions::new();
-        nearest.set_block(ScrollLogicalPosition::Nearest);
-        element.scroll_into_view_with_scroll_into_view_options(&nearest);
-        return;
+    for inner in ancestors(element) {
+        let Some(scroller) = inner.parent_element() else { return };
+        if is_pinned(&inner) {
+            return;
+        }
+        reveal_in(element, &scroller);
     }
-    for scroller in ancestors(element).skip(1) {
-        let area = area_on_screen(element);
-        let zoom = zoom_of(&scroller);
-        let is_root = Some(&scroller) == document().document_element().as_ref();
-        let corner = if is_root { DomRect::new().unwrap_or(area.clone()) } else { area_on_screen(&scroller) };
-        let (x, y) = (area.x() - corner.x(), area.y() - corner.y());
-        let horizontal = Extent {
-            start: x / zoom,
-            end: (x + area.width()) / zoom,
-            room: f64::from(scroller.client_width()),
-            sides: ["left", "right"],
-        };
-        let vertical = Extent {
-            start: y / zoom,
-            end: (y + area.height()) / zoom,
-            room: f64::from(scroller.client_height()),
-            sides: ["top", "bottom"],
-        };
-        scroller.scroll_by_with_x_and_y(
-            scroll_distance(element, &scroller, horizontal),
-            scroll_distance(element, &scroller, vertical),
-        );
+}
+
+/// Like [`reveal`], but scrolls only this ancestor.
+pub fn reveal_in(element: &Element, scroller: &Element) {
+    let area = area_on_screen(element);
+    let zoom = zoom_of(scroller);
+    let is_root = Some(scroller) == document().document_element().as_ref();
+    let corner = if is_root { DomRect::new().unwrap_or(area.clone()) } else { area_on_screen(scroller) };
+    let (x, y) = (area.x() - corner.x(), area.y() - corner.y());
+    let horizontal = Extent {
+        start: x / zoom,
+        end: (x + area.width()) / zoom,
+        room: f64::from(scroller.client_width()),
+        sides: ["left", "right"],
+    };
+    let vertical = Extent {
+        start: y / zoom,
+        end: (y + area.height()) / zoom,
+        room: f64::from(scroller.client_height()) - pinned_height(scroller, element) / zoom,
+        sides: ["top", "bottom"],
+    };
+    scroller.scroll_by_with_x_and_y(
+        scroll_distance(element, scroller, horizontal),
+        scroll_distance(element, scroller, vertical),
+    );
+}
+
+/// Whether an element stays in sight, however the boxes around it scroll.
+fn is_pinned(element: &Element) -> bool {
+    match computed(element, "position").as_deref() {
+        Some("fixed") => true,
+        Some("sticky") => element.matches(PINNED).unwrap_or(false),
+        _ => false,
     }
+}
+
+/// Returns how many pixels at the bottom of `scroller` are covered by pinned parts, in the column of `element`.
+fn pinned_height(scroller: &Element, element: &Element) -> f64 {
+    let column = area_on_screen(element);
+    let mut height: f64 = 0.0;
+    for part in find_all(scroller, PINNED) {
+        let area = area_on_screen(&part);
+        if is_pinned(&part) && area.left() < column.right() - 1.0 && area.right() > column.left() {
+            height = height.max(number(&part, "bottom").unwrap_or(0.0) + area.height());
+        }
+    }
+    height
 }
 
 /// Where an element lies along one axis of a scrolling ancestor, which shows the pixels from 0 to `room`.

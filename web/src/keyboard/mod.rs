@@ -69,6 +69,9 @@ pub fn listen() {
         }
         let shows_moves = is_by_hand.get_untracked() && prefs.view.get_untracked() == PageView::Play;
         let uses_remote = steps_through_moves || prefs.projector.get_untracked();
+        if key.starts_with("Page") && !uses_remote && browser::page_scrolls() {
+            return;
+        }
         let of_remote = match key.as_str() {
             // A single step would end the waiting, and only the laboratory is for that.
             "ArrowRight" if shows_moves => action_of_remote("PageDown"),

@@ -9,7 +9,7 @@ use mini_raft_presenter::text::checked::{Checklist, Line};
 
 use crate::browser;
 use crate::state::{effect, use_dispatcher, use_shared};
-use crate::ui::{For, named, scroll_into_view, sentence};
+use crate::ui::{For, named, sentence};
 
 #[component]
 pub fn ByHandButton() -> impl IntoView {
@@ -108,7 +108,12 @@ pub fn Moves() -> impl IntoView {
             if let Some(button) = button.get()
                 && current.get() == position
             {
-                scroll_into_view(button.into());
+                // Only the list scrolls, because the reader watches the stage.
+                request_animation_frame(move || {
+                    if let Ok(Some(list)) = button.closest("ol") {
+                        browser::reveal_in(&button, &list);
+                    }
+                });
             }
         });
         view! {
@@ -127,14 +132,17 @@ pub fn Moves() -> impl IntoView {
     };
     let next = move |_| {
         dispatcher.send(PlaybackMsg::StepKeyMoment(Direction::Next));
+        browser::reveal_stage();
         browser::catch_focus(".stage-svg");
     };
     let deliver_all = move |_| {
         dispatcher.send(ByHandMsg::Make(Move::Small(SmallMove::DeliverAll)));
+        browser::reveal_stage();
         browser::catch_focus(".stage-svg");
     };
     let let_it_run = move |_| {
         dispatcher.send(ByHandMsg::LetItRun);
+        browser::reveal_stage();
         browser::focus_once_drawn(".stage-svg");
     };
     view! {

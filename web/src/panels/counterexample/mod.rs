@@ -61,11 +61,11 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
                 </button>
                 <h2 id="case-title">{move || view.read().title.clone()}</h2>
             </header>
-            <div class="lesson-say" tabindex="0" data-scrolls="">
+            <div class="lesson-say">
                 <p>{move || explained(&view.read().rule)}</p>
                 <Show when=move || is_searching.get()><Search search/></Show>
             </div>
-            <div class="lesson-now" tabindex="0" data-scrolls="" node_ref=text>
+            <div class="lesson-now" tabindex="0" data-scrolls="" data-details="" node_ref=text>
                 <ol class="case-cards">
                     {move || cards.get().into_iter().map(|card| view! { <Card card/> }).collect_view()}
                 </ol>
@@ -102,9 +102,12 @@ fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
     let send = use_send();
     let dispatcher = use_dispatcher();
     let has_run = move || !view.read().cards.is_empty();
-    let go_on = move |_| match view.read_untracked().next.clone() {
-        Some((_, msg)) => dispatcher.send(msg),
-        None => send(CounterexampleMsg::GoBefore),
+    let go_on = move |_| {
+        browser::reveal_stage();
+        match view.read_untracked().next.clone() {
+            Some((_, msg)) => dispatcher.send(msg),
+            None => send(CounterexampleMsg::GoBefore),
+        }
     };
     let next = move || view.read().next.as_ref().map_or(t!("Once more"), |(name, _)| *name);
     view! {

@@ -1,6 +1,7 @@
 //! The dialog with all lessons and the student's progress.
 
 mod ending;
+mod save_reminder;
 mod start;
 
 use leptos::prelude::*;
@@ -9,10 +10,11 @@ use mini_raft_presenter::panels::course::view::{UnitView, course_view};
 use mini_raft_presenter::{t, tr};
 
 use self::ending::Ending;
+use self::save_reminder::SaveReminder;
 pub use self::start::{CourseStart, LearnButton};
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
-use crate::ui::{FaqButton, Modal, SaveReminder, TypeLogsButton};
+use crate::ui::{FaqButton, Modal, TypeLogsButton};
 
 /// The dialog, which is open while `prefs.course_open` is true, and the last page of the course.
 #[component]
@@ -101,6 +103,6 @@ pub(super) fn use_open_lesson() -> impl Fn(Unit) + Copy + 'static {
     move |unit| {
         dispatcher.send(CourseMsg::Open(unit));
         prefs.course_open.set(false);
-        browser::focus_once_drawn(".lesson-next");
+        browser::focus_without_scrolling(".lesson-next");
     }
 }

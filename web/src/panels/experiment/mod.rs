@@ -38,6 +38,7 @@ pub fn Experiment() -> impl IntoView {
         }
         // The button disappears while there is only something to watch.
         browser::catch_focus(".experiment");
+        browser::reveal_stage();
     };
     let dot = move |position: usize| {
         view! { <i class:done=move || view.read().done[position] class:next=move || view.read().next == Some(position)></i> }

@@ -91,14 +91,17 @@ fn Contents() -> impl IntoView {
 #[component]
 pub fn Answer(entry: &'static Entry) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let open = use_open_answer();
     let open_lesson = use_open_lesson();
     let close = move |_| {
         dispatcher.send(LibraryMsg::LoadPlayScenario);
         browser::focus_once_drawn(".course-start .primary");
     };
-    let again =
-        move || view! { <button type="button" on:click=move |_| open(entry)>{t!("Show it again")}</button> };
+    let replay = move |_| {
+        dispatcher.send(Msg::OpenLink(fragment::faq_link(&entry.id)));
+        browser::focus_without_scrolling("#faq-question");
+        browser::reveal_stage();
+    };
+    let again = move || view! { <button type="button" on:click=replay>{t!("Show it again")}</button> };
     let lesson = move |number| {
         view! { <button type="button" on:click=move |_| open_lesson(Unit::Lesson(number))>{tr!("Lesson {number}")}</button> }
     };
@@ -121,6 +124,7 @@ pub fn TakeOverButton() -> impl IntoView {
     let take_over = move |_| {
         dispatcher.send(Msg::SwitchView(PageView::Play));
         dispatcher.send(PlaybackMsg::Play);
+        browser::reveal_stage();
         browser::focus_once_drawn(".stage-svg");
     };
     view! { <p class="learn-more"><button type="button" on:click=take_over>{t!("Try it yourself")}</button></p> }

@@ -9,6 +9,7 @@ use mini_raft_presenter::t;
 
 use super::text::paragraphs;
 use super::use_send;
+use crate::browser;
 use crate::panels::decision::Figure;
 use crate::ui::{Terms, explained, sentence};
 
@@ -84,7 +85,11 @@ fn task_part(PartView { name, state, note }: PartView) -> impl IntoView {
 
 fn show(msg: CourseMsg) -> impl IntoView {
     let send = use_send();
-    view! { <button class="link" type="button" on:click=move |_| send(msg.clone())>{t!("Show it")}</button> }
+    let play = move |_| {
+        send(msg.clone());
+        browser::reveal_stage();
+    };
+    view! { <button class="link" type="button" on:click=play>{t!("Show it")}</button> }
 }
 
 /// `repeats` says that the item adds nothing to the words of the card.

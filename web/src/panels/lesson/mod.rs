@@ -1,11 +1,10 @@
 //! The card of a lesson, below the stage: one page at a time, and one button that does what the page asks for.
 
 mod feedback;
-mod pages;
 mod question;
+mod scroll;
 mod text;
 
-use leptos::html;
 use leptos::prelude::*;
 use mini_raft_presenter::msg::{CourseMsg, Direction, Msg};
 use mini_raft_presenter::panels::course::view::achievement_view;
@@ -13,17 +12,16 @@ use mini_raft_presenter::panels::lesson::checklist::TaskState;
 use mini_raft_presenter::panels::lesson::view::{
     ButtonKind, JudgementView, LessonView, QuestionFigure, StepView, lesson_view,
 };
-use mini_raft_presenter::{t, tr};
-use web_sys::{FocusEvent, MouseEvent};
+use mini_raft_presenter::t;
+use web_sys::MouseEvent;
 
 use self::feedback::{Achievement, Answer, Checklist, Verdict};
-use self::pages::{Pager, Pages};
 use self::question::Question;
 pub use self::question::UnsentAnswer;
 pub use self::text::paragraphs;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
-use crate::ui::{Glyph, Icon, SaveReminder, explained, meanings, sentence, target_of, watch_size};
+use crate::ui::{Glyph, Icon, explained, meanings, sentence};
 
 /// The main button. It stays in the page, so it takes the focus from controls that disappear.
 const MAIN_BUTTON: &str = ".lesson-next";
@@ -44,15 +42,20 @@ pub fn Lesson() -> impl IntoView {
     view! { <Show when=move || view.read().is_some()><Card view=shown/></Show> }
 }
 
+/// A short cut for the keyboard to the main button. It shows only in a lesson, and only while it has the focus.
+#[component]
+pub fn SkipToLesson() -> impl IntoView {
+    view! { <button class="skip" type="button" on:click=|_| browser::focus(MAIN_BUTTON)>{t!("To the lesson")}</button> }
+}
+
 #[component]
 fn Card(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
     let course_open = use_preferences().course_open;
-    let pages = Pages::default();
     let shows_other_run = Memo::new(move |_| view.read().shows_other_run);
     let go_back = move |_| {
         send(CourseMsg::Return);
-        browser::focus_once_drawn(MAIN_BUTTON);
+        browser::focus_without_scrolling(MAIN_BUTTON);
     };
     let back = move || {
         view! {
@@ -73,11 +76,11 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
                     {move || view.read().step_label.clone()}
                 </button>
                 <h2 id="lesson-title">{move || view.read().title.clone()}</h2>
-                <Show when=move || !shows_other_run.get()><Steps view/><Pager pages/></Show>
+                <Show when=move || !shows_other_run.get()><Steps view/></Show>
             </header>
             <Show when=move || !shows_other_run.get() fallback=back>
-                <Current view pages/>
-                <footer><MainButton view pages/><Links view pages/></footer>
+                <Current view/>
+                <footer><MainButton view/><Links view/></footer>
             </Show>
         </section>
     }
@@ -116,7 +119,7 @@ fn Steps(view: Memo<LessonView>) -> impl IntoView {
 
 /// The text of the current page, its question or its answer, and what the run says.
 #[component]
-fn Current(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
+fn Current(view: Memo<LessonView>) -> impl IntoView {
     let say = Memo::new(move |_| view.read().say.clone());
     let question = Memo::new(move |_| view.read().question.clone());
     let answer = Memo::new(move |_| view.read().answer.clone());
@@ -127,17 +130,7 @@ fn Current(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
     let achievement = use_run().view(Refresh::Event, achievement_view);
     let has_details =
         move || question.read().is_some() || answer.read().is_some() || !parts.read().is_empty();
-    let words = NodeRef::<html::Div>::new();
-    let scrolled = NodeRef::<html::Div>::new();
-    scroll_to_changes(view, pages, [words, scrolled]);
-    let follow_focus = move |event: FocusEvent| {
-        if let Some(target) = target_of(&event)
-            && !target.has_attribute("data-scrolls")
-        {
-            pages.reveal(&target);
-        }
-    };
-    let resized = move |_, _| pages.measure();
+    scroll::follow_changes(view);
     let judgement = move || {
         let JudgementView { state, words } = state.get();
         let name = state.map_or("", TaskState::name);
@@ -145,18 +138,18 @@ fn Current(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
     };
     // A screen reader announces only changes inside an element that already exists.
     view! {
-        <div class="lesson-body" use:watch_size=resized on:focusin=follow_focus>
-            <div class="lesson-say" role="status" tabindex="0" data-scrolls="" node_ref=words use:watch_size=resized>
+        <div class="lesson-body">
+            <div class="lesson-say" role="status">
                 {move || answer.get().map(|answer| view! { <Verdict answer/> })}
                 {move || text::paragraphs(&say.read())}
             </div>
-            <div class="lesson-now" tabindex=move || has_details().then_some("0") data-scrolls="" node_ref=scrolled>
+            <div class="lesson-now" data-details=has_details>
                 <div aria-live="polite">{move || answer.get().map(|answer| view! { <Answer answer/> })}</div>
                 {move || question.get().map(|question| view! { <Question question/> })}
                 {move || view! { <Checklist parts=parts.get()/> }}
                 {move || line("lesson-rule", rule.get())}
                 <div aria-live="polite">{move || line("lesson-hint", hint.get())}</div>
-                {move || achievement.get().map(|achievement| view! { <Achievement achievement/><SaveReminder/> })}
+                {move || achievement.get().map(|achievement| view! { <Achievement achievement/> })}
                 <div class="lesson-status" data-state=move || state.read().state.map_or("", TaskState::name)>
                     <div role="status">{judgement}</div>
                     <Show when=move || view.read().offers_help><StartOver/><ShowMe/></Show>
@@ -164,45 +157,6 @@ fn Current(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
             </div>
         </div>
     }
-}
-
-/// Shows each new step from its first line, and brings a new hint or verdict into sight, on whichever page it stands.
-fn scroll_to_changes(view: Memo<LessonView>, pages: Pages, scrollers: [NodeRef<html::Div>; 2]) {
-    Effect::new(move |before: Option<(String, String, Option<TaskState>)>| {
-        let (say, hint, state) = view.with(|view| (view.say.clone(), view.hint.clone(), view.state.state));
-        let (say_before, hint_before, state_before) = before.unwrap_or_default();
-        let is_new = say != say_before || (hint.is_empty() && !hint_before.is_empty());
-        let has_new_verdict =
-            state != state_before && matches!(state, Some(TaskState::Done | TaskState::Failed));
-        let selector = if is_new {
-            None
-        } else if hint != hint_before {
-            Some(".lesson-hint")
-        } else if has_new_verdict {
-            Some(".lesson-state")
-        } else {
-            None
-        };
-        // The new lines are drawn in the next frame.
-        request_animation_frame(move || {
-            if let Some(selector) = selector
-                && let Ok(Some(changed)) = document().query_selector(selector)
-            {
-                browser::reveal(&changed);
-                pages.reveal(&changed);
-            } else if is_new {
-                for scroller in scrollers {
-                    if let Some(scroller) = scroller.try_get_untracked().flatten() {
-                        scroller.set_scroll_top(0);
-                    }
-                }
-                pages.show(0);
-            } else {
-                pages.measure();
-            }
-        });
-        (say, hint, state)
-    });
 }
 
 /// A paragraph, unless it has no words.
@@ -215,6 +169,7 @@ fn StartOver() -> impl IntoView {
     let send = use_send();
     let again = move |_| {
         send(CourseMsg::StartOver);
+        browser::reveal_stage();
         browser::catch_focus(MAIN_BUTTON);
     };
     view! { <button class="link" type="button" title=t!("Begin this step again") on:click=again>{t!("Start over")}</button> }
@@ -226,7 +181,8 @@ fn ShowMe() -> impl IntoView {
     let send = use_send();
     let show = move |_| {
         send(CourseMsg::Show);
-        browser::focus_once_drawn(MAIN_BUTTON);
+        browser::reveal_stage();
+        browser::focus_without_scrolling(MAIN_BUTTON);
     };
     view! {
         <button class="link" type="button" title=t!("Begin the task again, and see how it is done") on:click=show>{t!("Show me")}</button>
@@ -235,39 +191,33 @@ fn ShowMe() -> impl IntoView {
 
 /// The button that does what the page asks for.
 #[component]
-fn MainButton(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
+fn MainButton(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
     let prefs = use_preferences();
     let kind = Memo::new(move |_| view.read().button.kind);
-    // The student reads all pages of a step before it goes on. In a task, the run comes first.
-    let reads_on = Memo::new(move |_| {
-        pages.has_next()
-            && view.read().parts.is_empty()
-            && !matches!(kind.get(), ButtonKind::Wait | ButtonKind::Pause)
-    });
-    let name =
-        Memo::new(move |_| if reads_on.get() { tr!("Read on") } else { view.read().button.name.clone() });
+    let name = Memo::new(move |_| view.read().button.name.clone());
     let press = move |event: MouseEvent| {
-        if reads_on.get_untracked() {
-            event.prevent_default();
-            pages.turn(1);
-            return;
-        }
         match kind.get_untracked() {
             // A double click on the page before must not answer the question with nothing.
             ButtonKind::Answer if event.detail() > 1 => event.prevent_default(),
-            ButtonKind::Answer | ButtonKind::Wait => {}
+            ButtonKind::Answer => {
+                // Nor must a student who has not seen the choices yet.
+                if scroll::reveal_unseen_choices() {
+                    event.prevent_default();
+                }
+            }
+            ButtonKind::Wait => {}
             ButtonKind::List => prefs.course_open.set(true),
             ButtonKind::Ending => prefs.ending_open.set(true),
-            ButtonKind::Play | ButtonKind::Pause | ButtonKind::Other => send(CourseMsg::Proceed),
+            ButtonKind::Play => {
+                send(CourseMsg::Proceed);
+                browser::reveal_stage();
+            }
+            ButtonKind::Pause | ButtonKind::Other => send(CourseMsg::Proceed),
         }
     };
     let icon = move || {
-        let kind = kind.get();
-        if reads_on.get() {
-            return None;
-        }
-        let glyph = match kind {
+        let glyph = match kind.get() {
             ButtonKind::Play => Glyph::Play,
             ButtonKind::Pause => Glyph::Pause,
             ButtonKind::Wait
@@ -295,15 +245,11 @@ fn MainButton(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
 
 /// The other buttons beside the main one. On a phone, the rare ones wait in a drawer.
 #[component]
-fn Links(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
+fn Links(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
     let shared = use_shared();
     let turn = move |direction| {
-        if direction == Direction::Previous && untrack(|| pages.has_previous()) {
-            pages.turn(-1);
-        } else {
-            send(CourseMsg::Turn(direction));
-        }
+        send(CourseMsg::Turn(direction));
         // The link may disappear or be disabled.
         browser::catch_focus(MAIN_BUTTON);
     };
@@ -316,7 +262,7 @@ fn Links(view: Memo<LessonView>, pages: Pages) -> impl IntoView {
         </Show>
         <button
             type="button"
-            disabled=move || !view.read().can_go_back && !pages.has_previous()
+            disabled=move || !view.read().can_go_back
             on:click=move |_| turn(Direction::Previous)
         >
             {t!("previous page" => "Back")}

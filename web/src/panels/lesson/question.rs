@@ -45,7 +45,7 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
         unsent.set_value(Default::default());
         send(CourseMsg::Answer(said));
         // The focused choice disappears with the question.
-        browser::focus_once_drawn(MAIN_BUTTON);
+        browser::focus_without_scrolling(MAIN_BUTTON);
     };
     let choice = move |(part, label): (AnswerPart, String)| {
         let title = meanings(&label);

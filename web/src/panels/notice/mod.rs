@@ -48,6 +48,9 @@ fn Card(view: NoticeView) -> impl IntoView {
         view! { <button type="button" on:click=take>{named(&name)}</button> }
     };
     let offers = view.offers.into_iter().map(offer).collect::<Vec<_>>();
+    if view.tone == Tone::Bad {
+        request_animation_frame(|| browser::reveal_first(".notice"));
+    }
     view! {
         <div class="notice" data-tone=view.tone.name()>
             <div>

@@ -54,8 +54,17 @@ pub fn Steps(
     let projector = use_preferences().projector;
     let plays = Memo::new(move |_| clock.read().playing);
     let has_steps = move || shared.shows(Part::Laboratory) || projector.get();
-    let toggle =
-        move |_| dispatcher.send(if plays.get_untracked() { PlaybackMsg::Pause } else { PlaybackMsg::Play });
+    let toggle = move |_| {
+        if plays.get_untracked() {
+            dispatcher.send(PlaybackMsg::Pause);
+            return;
+        }
+        dispatcher.send(PlaybackMsg::Play);
+        // In the laboratory, one may well be watching a panel.
+        if !untrack(|| shared.shows(Part::Laboratory)) {
+            browser::reveal_stage();
+        }
+    };
     view! {
         <div class="segments">
             <Show when=has_steps>

@@ -45,6 +45,7 @@ pub use self::pictures::SlideLogs;
 use self::power::PowerButtons;
 pub use self::still::StillStage;
 use self::waiting::{OpenMenu, Waiting, WaitingMenu};
+use crate::panels::lesson::SkipToLesson;
 use crate::state::{Refresh, deduplicated, effect, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_press, named, target_of, watch_size};
 
@@ -81,6 +82,7 @@ pub fn Stage() -> impl IntoView {
             <div class="ring" use:watch_size=resized>
                 <Drawing stage scene focus_menu draws waiting open/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
+                <SkipToLesson/>
                 <PowerButtons stage/>
                 <p class="refusal" role="status" lang=move || refusal_language.get()>{move || named(&refusal.read())}</p>
                 <NodeMenu menu=menu.into() stage focus_menu/>

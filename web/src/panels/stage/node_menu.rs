@@ -14,7 +14,7 @@ use web_sys::KeyboardEvent;
 use super::nodes::{node_signal, state_word, term_words};
 use crate::browser;
 use crate::state::{deduplicated, use_dispatcher, use_shared};
-use crate::ui::{For, explained, focus_node, named, node_name};
+use crate::ui::{For, explained, focus_node, named, node_name, scroll_into_view};
 
 /// The menu of the selected node, while it is open. It takes the focus if `focus_menu` says that the menu was opened by
 /// keyboard.
@@ -107,6 +107,7 @@ fn Menu(
         move_focus(step);
     };
     list.on_load(move |list| {
+        scroll_into_view(list.clone().into());
         if focus_menu.get_untracked() {
             focus_menu.set(false);
             browser::focus_beside(&list, 0);

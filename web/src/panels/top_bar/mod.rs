@@ -17,6 +17,7 @@ use super::checks::Checks;
 use super::scenarios::ScenarioMenu;
 use super::source::Source;
 use crate::browser;
+use crate::panels::lesson::SkipToLesson;
 use crate::state::{remember_view, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{Glyph, Icon};
 
@@ -29,6 +30,7 @@ pub fn TopBar() -> impl IntoView {
     let has_menu = move || has_all() || (prefs.projector.get() && prefs.view.get() == PageView::Play);
     view! {
         <header class="top">
+            <SkipToLesson/>
             <h1 translate="no" class="brand">"Mini-Raft"</h1>
             <ViewSwitch/>
             <div class="top-run">

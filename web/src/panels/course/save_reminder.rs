@@ -9,7 +9,7 @@ use crate::state::{use_dispatcher, use_preferences};
 /// A line with a button, while the browser has not promised to keep the progress. Safari, for one, deletes a site's
 /// storage after seven days without a visit.
 #[component]
-pub fn SaveReminder() -> impl IntoView {
+pub(super) fn SaveReminder() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let is_at_risk = use_preferences().progress_at_risk;
     let save = move |_| dispatcher.send(CourseMsg::Save);

@@ -1,0 +1,53 @@
+//! Keeps what is new on the card in sight, where the page is longer than its window.
+
+use leptos::prelude::*;
+use mini_raft_presenter::panels::lesson::checklist::TaskState;
+use mini_raft_presenter::panels::lesson::view::LessonView;
+
+use crate::browser;
+
+// Each list is revealed in order, so a later element wins if the window has no room for all.
+
+/// As much of the card as fits below the stage, but at least its first lines.
+const NEW_PAGE: &[&str] =
+    &[".top", ".lesson-now", ".lesson-say", ".run:not([inert]) .ring", ".lesson > header"];
+const HINT: &[&str] = &[".lesson-hint"];
+/// The verdict on a task, and the part that says why it is lost.
+const VERDICT: &[&str] = &[".lesson-state", ".lesson [data-sign=failed]"];
+/// The student acts on the stage.
+const NEW_ATTEMPT: &[&str] = &[".ring"];
+
+/// Scrolls to each new page, hint and verdict.
+pub(super) fn follow_changes(view: Memo<LessonView>) {
+    Effect::new(move |before: Option<LessonView>| {
+        let now = view.get();
+        let selectors = changed(&before.unwrap_or_default(), &now);
+        // The new lines are drawn in the next frame.
+        request_animation_frame(move || selectors.iter().copied().for_each(browser::reveal_first));
+        now
+    });
+}
+
+/// Scrolls down to the choices of a question if none is marked. Returns whether some of them were out of sight.
+pub(super) fn reveal_unseen_choices() -> bool {
+    let before = window().scroll_y().unwrap_or_default();
+    browser::reveal_first(".lesson-question:not(:has(:checked, [type=number]:valid))");
+    window().scroll_y().unwrap_or_default() > before
+}
+
+fn changed(before: &LessonView, now: &LessonView) -> &'static [&'static str] {
+    if now.link != before.link || now.at != before.at || now.kind != before.kind {
+        return NEW_PAGE;
+    }
+    if now.hint != before.hint && !now.hint.is_empty() {
+        return HINT;
+    }
+    if now.state.state == before.state.state {
+        return &[];
+    }
+    match now.state.state {
+        Some(TaskState::Done | TaskState::Failed) => VERDICT,
+        Some(TaskState::Open) => NEW_ATTEMPT,
+        None => &[],
+    }
+}
