@@ -2,7 +2,8 @@
 
 /**
  * Runs in the page. Returns the words and badges that intersect other words, a badge, a power button, a border or another
- * server, and the crosses on which a tap would hit a power button or a server. Moving messages do not count.
+ * server, and the crosses on which a tap would hit a power button or a server. While time is stopped, also the
+ * messages on a cross or a crown.
  */
 export function overlaps() {
   const ring = document.querySelector(".run:not([inert]) .ring");
@@ -42,6 +43,9 @@ export function overlaps() {
   compare([...words, ...badges, ...servers], border);
   compare([...boxes, ...waiting, ...words.filter((it) => !it.group.dataset.picture)], servers);
   compare(badges, servers, (badge, server) => Math.abs(badge.x - server.x) < 1 && badge.y > server.y);
+  const messages = all('.messages:not(.moving) [data-message]:not([data-motion="lost"]) .figure').map((it) => shape(it, { radius: Infinity }));
+  const crosses = all(".lane-cross").map((it) => ({ ...shape(it, {}), w: 6, h: 6 }));
+  compare([...messages, ...waiting], [...crosses, ...crowns], () => false);
   const stage = ring.getBoundingClientRect();
   for (const { x, y, w, h, r, name } of [...words, ...frames, ...buttons]) {
     if (Math.min(x - w - stage.left, stage.right - x - w, y - h - stage.top, stage.bottom - y - h) < r - 1) faults.add(`${name} is off the stage`);

@@ -90,3 +90,21 @@ pageTest("A tap on a cross between two close servers heals its link", { ...AT_ST
   await cutIs(page, "node-1", "node-2", false);
   await becomes(page, "node-2", { role: "follower" });
 });
+
+pageTest("On a crowded stage, a tap anywhere on a cross heals that link and changes no other", { fragment: "#lesson=8.5", viewport: { width: 360, height: 640 }, hasTouch: true, reducedMotion: "reduce" }, async ({ page }) => {
+  const cutLanes = () => page.locator('[data-link][data-cut="true"]').evaluateAll((all) => all.map((lane) => lane.dataset.link));
+  const before = await cutLanes();
+  assert.equal(before.length, 10);
+  for (const [from, to] of before.map((lane) => lane.split(":")).filter(([from, to]) => from < to)) {
+    for (const [right, down] of [[0, 0], [-5, -5], [5, -5], [-5, 5], [5, 5]]) {
+      const cross = page.locator(`[data-link="${from}:${to}"] .lane-cross`);
+      await cross.scrollIntoViewIfNeeded();
+      const { x, y, width, height } = await cross.boundingBox();
+      await page.touchscreen.tap(x + width / 2 + right, y + height / 2 + down);
+      const others = before.filter((lane) => ![`${from}:${to}`, `${to}:${from}`].includes(lane));
+      assert.deepEqual(await cutLanes(), others, `${from}:${to} at ${right}, ${down}`);
+      await page.getByRole("button", { name: "Start over" }).dispatchEvent("click");
+      await cutIs(page, from, to, true);
+    }
+  }
+});

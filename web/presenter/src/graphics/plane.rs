@@ -148,7 +148,8 @@ impl LineSegment {
         (on_line.contains(&own_part) && on_line.contains(&other_part)).then_some(own_part)
     }
 
-    pub(crate) fn distance(&self, to: Point) -> f64 {
+    /// Returns the distance from its nearest point to this one.
+    pub fn distance(&self, to: Point) -> f64 {
         let heading = self.heading();
         let way = self.from.vector_to(to);
         let along = heading.x * way.x + heading.y * way.y;

@@ -21,6 +21,9 @@ pub const NODE_RADIUS: f64 = 54.0;
 const NODE_REACH: f64 = 63.0;
 /// How far a crown reaches above the centre.
 const CROWN_REACH: f64 = 66.0;
+/// How far its middle is above the centre, and its height with its tip.
+const CROWN_MIDDLE: f64 = 59.5;
+const CROWN_HEIGHT: f64 = 17.0;
 const CROWN_WIDTH: f64 = 34.0;
 /// Other things keep this many pixels away from a node's timer.
 const NODE_CLEARANCE: f64 = 3.0;
@@ -226,6 +229,13 @@ impl Geometry {
     /// Returns the distance from the largest badge that a node can have, whose corners are round.
     fn distance_from_badge(&self, node: u32, to: Point) -> f64 {
         self.badge(node).grown(-BADGE_CORNER_RADIUS).distance(to) - BADGE_CORNER_RADIUS
+    }
+
+    /// The area of the crown that a node wears as a leader.
+    pub(crate) fn crown(&self, node: u32) -> Rectangle {
+        let seat = self.node(node);
+        let centre = Point { y: seat.y - CROWN_MIDDLE * self.scale, ..seat };
+        Rectangle { centre, width: CROWN_WIDTH * self.scale, height: CROWN_HEIGHT * self.scale }
     }
 
     /// Whether an area touches a node, its crown, its power button or its badge.

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_presenter::graphics::plane::{Point, Rectangle};
 use mini_raft_presenter::msg::Selection;
-use mini_raft_presenter::panels::stage::labels::{LABELS_MAX, Labels};
+use mini_raft_presenter::panels::stage::labels::{LABELS_MAX, Labels, crosses_and_crowns};
 use mini_raft_presenter::panels::stage::shapes::{PILL_HEIGHT, pill_width, reach};
 use mini_raft_presenter::panels::stage::timers::timers;
 use mini_raft_presenter::session::{Movement, PageSession};
@@ -44,6 +44,8 @@ pub struct Animation {
     frame: u64,
     /// The areas with words, which nothing may cover.
     taken: StoredValue<Vec<Rectangle>>,
+    /// The crosses and crowns, while time is stopped. A moving message passes over them.
+    kept_clear: Vec<Rectangle>,
 }
 
 /// Returns how the servers move when the layout gives them new places. They wait while the mouse points at something
@@ -84,6 +86,7 @@ impl Animation {
         let geometry = &session.player.stage.geometry;
         let is_playing = session.player.is_playing();
         self.is_lesson = session.course.open().is_some();
+        self.kept_clear = if is_playing { Vec::new() } else { crosses_and_crowns(&session.stage()) };
         self.begin_picture(geometry);
         if let Some(canvas) = &self.canvas
             && self.parts.has(Part::Timers)
@@ -123,6 +126,7 @@ impl Animation {
         let with_words = self.shown.iter().filter_map(|shown| shown.style.as_ref()?.words.as_ref()).count();
         let are_words_few = with_words <= LABELS_MAX;
         let mut labels = Labels::new(geometry, self.taken.get_value());
+        labels.keep_clear(&self.kept_clear);
         let scale = geometry.text_scale();
         let mut pills = Vec::new();
         let mut on_top = Vec::new();

@@ -14,6 +14,7 @@ mod pictures;
 mod power;
 mod sprite;
 mod still;
+mod tap;
 #[cfg(test)]
 mod tests;
 mod waiting;
@@ -24,6 +25,7 @@ use mini_raft_presenter::cluster_view::nodes::StageView;
 use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection};
 use mini_raft_presenter::panels::stage::badge::badges;
 use mini_raft_presenter::panels::stage::drawing::drawing;
+use mini_raft_presenter::panels::stage::labels::crosses_and_crowns;
 use mini_raft_presenter::panels::stage::scene::Scene;
 use mini_raft_presenter::panels::stage::view::{links_view, message_view};
 use mini_raft_presenter::panels::stage::waiting::{WaitingLink, stacks, waiting_links};
@@ -44,6 +46,7 @@ use self::pictures::Pictures;
 pub use self::pictures::SlideLogs;
 use self::power::PowerButtons;
 pub use self::still::StillStage;
+use self::tap::Tap;
 use self::waiting::{OpenMenu, Waiting, WaitingMenu};
 use crate::panels::lesson::SkipToLesson;
 use crate::state::{Refresh, deduplicated, effect, use_dispatcher, use_run, use_shared};
@@ -76,10 +79,17 @@ pub fn Stage() -> impl IntoView {
             draws.set(false);
         }
     });
+    let tap = Tap::new();
     let resized = move |width, height| dispatcher.send(Msg::StageSize { width, height });
     view! {
         <main class="stage">
-            <div class="ring" use:watch_size=resized>
+            <div
+                class="ring"
+                use:watch_size=resized
+                on:pointerdown:capture=move |event| tap.begin(&event)
+                on:pointerup:capture=move |event| drop(tap.intercept(&event))
+                on:click:capture=move |click| tap.end(&click)
+            >
                 <Drawing stage scene focus_menu draws waiting open/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
                 <SkipToLesson/>
@@ -121,7 +131,14 @@ fn Drawing(
         // In a paused run, the labels of messages would otherwise stay where they are.
         dispatcher.wake();
     });
-    let stacks = Memo::new(move |_| stacks(&waiting.read(), &scene.read().geometry, &drawing.read().taken));
+    let stacks = Memo::new(move |_| {
+        if waiting.read().is_empty() {
+            return Vec::new();
+        }
+        let mut taken = crosses_and_crowns(&stage.read());
+        taken.extend(&drawing.read().taken);
+        stacks(&waiting.read(), &scene.read().geometry, &taken)
+    });
     let clear_selection = move |event: &Event| {
         if is_press(event) && target_of(event).is_some_and(|target| target.tag_name() == "svg") {
             dispatcher.select(Selection::Nothing);

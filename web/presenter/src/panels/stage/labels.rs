@@ -1,8 +1,10 @@
 //! Finds room for the labels of messages. A message keeps its shape on its way: if its link is too short for its
 //! label, or is cut, it is a small mark from the start.
 
+use crate::cluster_view::nodes::StageView;
+use crate::graphics::node_state::NodeState;
 use crate::graphics::plane::{Point, Rectangle};
-use crate::stage_layout::geometry::{Geometry, NODE_RADIUS};
+use crate::stage_layout::geometry::{Geometry, NODE_RADIUS, RouteEnd};
 use crate::stage_layout::messages_in_flight::PlacedFlight;
 
 /// Maximum number of messages with words. If more are in flight, nobody could read them, and all are marks.
@@ -21,13 +23,41 @@ const SIDESTEPS: [f64; 7] = [0.0, 12.0, -12.0, 24.0, -24.0, 36.0, -36.0];
 /// An area that is more than this many times as high as a label is too large for the label to pass under.
 const HIDING_HEIGHT_RATIO: f64 = 1.5;
 
+/// The width and the height of the cross on a broken link, with its stroke, in CSS pixels.
+pub const CROSS_SIZE: f64 = 16.0;
+/// How far style/stage/lanes.css moves each direction to its right if only one is cut, in CSS pixels.
+const ARROW_OFFSET: f64 = 6.0;
+
+/// Returns the areas of the crosses on broken links, and of the leaders' crowns.
+pub fn crosses_and_crowns(stage: &StageView) -> Vec<Rectangle> {
+    let geometry = &stage.geometry;
+    let mut areas = Vec::new();
+    for lane in stage.lanes.iter().filter(|lane| lane.is_broken) {
+        let from = RouteEnd::Node(lane.from);
+        let to = RouteEnd::Node(lane.to);
+        if !geometry.shows(from) || !geometry.shows(to) {
+            continue;
+        }
+        let way = geometry.lane(from, to);
+        let is_cut_back =
+            stage.lanes.iter().any(|back| back.from == lane.to && back.to == lane.from && back.cut);
+        let offset = if lane.cut == is_cut_back { 0.0 } else { ARROW_OFFSET };
+        let heading = way.heading();
+        let centre = geometry.cut((from, to), &way).moved(Point { x: -heading.y, y: heading.x }, offset);
+        areas.push(Rectangle { centre, width: CROSS_SIZE, height: CROSS_SIZE });
+    }
+    let leaders = stage.nodes.iter().filter(|node| node.state == NodeState::Leader);
+    areas.extend(leaders.map(|leader| geometry.crown(leader.node)));
+    areas
+}
+
 /// The labels of one frame.
 pub struct Labels {
     nodes: Vec<Point>,
     scale: f64,
     is_narrow: bool,
-    /// The power buttons, which lie above the labels.
-    buttons: Vec<Rectangle>,
+    /// What no label covers: the power buttons, and what [`Labels::keep_clear`] adds.
+    kept_clear: Vec<Rectangle>,
     /// The badges and clients, and then the labels so far.
     taken: Vec<Rectangle>,
     /// The number of badges and clients.
@@ -43,10 +73,15 @@ impl Labels {
             nodes,
             scale: geometry.scale,
             is_narrow: geometry.is_narrow(),
-            buttons,
+            kept_clear: buttons,
             fixed: taken.len(),
             taken,
         }
+    }
+
+    /// Keeps all labels and marks off these areas.
+    pub fn keep_clear(&mut self, areas: &[Rectangle]) {
+        self.kept_clear.extend(areas);
     }
 
     /// Whether a label of this size fits between the nodes, near the message's present position. A message on a cut
@@ -102,10 +137,12 @@ impl Labels {
     /// Returns the centre of the mark of a message that stands still, and would never come out from under a badge.
     pub fn place_mark(&self, flight: &PlacedFlight, size: f64) -> Point {
         let mark = Rectangle { centre: flight.at, width: size, height: size };
-        self.free_place(mark, flight.heading, &self.taken[..self.fixed]).unwrap_or(mark).centre
+        let free = self.free_place(mark, flight.heading, &self.taken[..self.fixed]);
+        // On a crowded stage, a mark under a badge does less harm than one over a cross.
+        free.or_else(|| self.free_place(mark, flight.heading, &[])).unwrap_or(mark).centre
     }
 
-    /// Returns the nearest place on the link, or else beside it, at which an area covers no button and none of these words.
+    /// Returns the nearest place on the link, or else beside it, at which an area covers no kept area and none of these words.
     fn free_place(&self, area: Rectangle, heading: Point, words: &[Rectangle]) -> Option<Rectangle> {
         let clearance = self.clearance(&area).min(NODE_RADIUS);
         let sideways = Point { x: -heading.y, y: heading.x };
@@ -114,7 +151,7 @@ impl Labels {
             for steps in 0..=DETOUR_STEPS_MAX {
                 for step in [STEP, -STEP] {
                     let moved = Rectangle { centre: start.moved(heading, step * f64::from(steps)), ..area };
-                    let is_free = !overlaps_any(&self.buttons, &moved) && !overlaps_any(words, &moved);
+                    let is_free = !overlaps_any(&self.kept_clear, &moved) && !overlaps_any(words, &moved);
                     if is_free && self.clearance(&moved) >= clearance {
                         return Some(moved);
                     }
@@ -160,7 +197,6 @@ fn overlaps_any(areas: &[Rectangle], label: &Rectangle) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::stage_layout::geometry::RouteEnd;
     use crate::stage_layout::messages_in_flight::Motion;
 
     fn flight(geometry: &Geometry, to: u32, part: f64) -> PlacedFlight {
@@ -203,7 +239,7 @@ mod tests {
             let flight = flight(&geometry, to, f64::from(step) / 20.0);
             let mark = Rectangle { centre: labels.place_mark(&flight, 18.0), width: 18.0, height: 18.0 };
             assert!(
-                !badges.iter().chain(&labels.buttons).any(|it| it.overlaps(&mark)),
+                !badges.iter().chain(&labels.kept_clear).any(|it| it.overlaps(&mark)),
                 "{step} towards {to}"
             );
         }
