@@ -8,10 +8,23 @@ import { assertSafe, holds, speed, viewIs } from "./page-actions.mjs";
 
 const VISITOR = { firstVisit: true, reducedMotion: "reduce" };
 
-pageTest("A visitor who follows the card gets through all experiments with its button", VISITOR, followCard);
-pageTest("So does a visitor with a phone", { ...VISITOR, viewport: { width: 360, height: 640 }, hasTouch: true }, followCard);
+pageTest("A visitor who follows the card gets through all experiments with its button", VISITOR, ({ page }) => followCard(page, (button, force) => button.click({ force })));
+pageTest("So does a visitor with a phone", { ...VISITOR, viewport: { width: 360, height: 640 }, hasTouch: true }, ({ page }) => followCard(page, (button, force) => button.tap({ force })));
+pageTest("So does a visitor with a keyboard", VISITOR, ({ page }) => followCard(page, (button) => button.press("Enter")));
 
-async function followCard({ page }) {
+/** Runs in the page. While `window.holdsTimers` is true, no long timer ends, so two presses are quick on any machine. */
+function holdTimers() {
+  const start = window.setTimeout.bind(window);
+  window.setTimeout = (callback, ms) => {
+    if (!(ms >= 500)) return start(callback, ms);
+    // The page can cancel an interval with `clearTimeout` too.
+    const id = setInterval(() => window.holdsTimers || (clearInterval(id), callback()), ms);
+    return id;
+  };
+}
+
+/** Does all experiments, and presses twice wherever one button follows another at once. */
+async function followCard(page, press) {
   const card = page.locator(".experiment");
   const isPhone = page.viewportSize().width < 400;
   const drawer = page.getByRole("button", { name: "More controls" });
@@ -19,8 +32,7 @@ async function followCard({ page }) {
   await speed(page, 55);
   if (isPhone) await drawer.tap();
   await installWalk(page);
-  // A double click takes one step. A visitor who taps reads first, or the browser would count two taps as one double tap.
-  const press = (button) => (isPhone ? page.waitForTimeout(600).then(() => button.tap()) : button.click({ clickCount: 2, delay: 100 }));
+  await page.evaluate(holdTimers);
   // The presenter's tests know each step and each result. Here, the card alone leads the way.
   const dots = await card.locator(".experiment-dots i").all();
   assert.ok(dots.length >= 5);
@@ -32,15 +44,19 @@ async function followCard({ page }) {
       if (await tick.count()) break;
       pressed.push(await card.getByRole("button").textContent());
       const button = card.getByRole("button", { name: pressed.at(-1), exact: true });
-      await press(button);
+      await button.and(card.getByRole("button", { disabled: false })).waitFor();
+      await page.evaluate(() => (window.holdsTimers = true));
+      await press(button, false);
       await button.waitFor({ state: "detached" });
+      if (["Keep two on", "Split it"].includes(pressed.at(-1))) await press(card.getByRole("button"), true);
+      await page.evaluate(() => (window.holdsTimers = false));
     }
     results.add(await card.locator(".experiment-success", { hasText: "✓" }).textContent());
     assert.deepEqual(await page.evaluate(() => window.look()), [], await card.textContent());
     assert.equal(await page.evaluate(() => window.excess()), 0, await card.textContent());
     if (dot === dots[4]) await holds(page, "city", "Seoul");
   }
-  for (const name of ["Send Paris", "Send Rome"]) assert.ok(pressed.includes(name), `a double click took two steps: ${pressed}`);
+  for (const name of ["Send Paris", "Send Rome"]) assert.ok(pressed.includes(name), `a double press took two steps: ${pressed}`);
   assert.equal(results.size, dots.length, `each experiment has its own result: ${[...results]}`);
   await assertSafe(page);
   assert.equal(await page.locator(".experiment-count").textContent(), `All ${dots.length} done`);

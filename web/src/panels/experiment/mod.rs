@@ -1,5 +1,6 @@
 //! The card with the experiment that Play suggests next.
 
+use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use mini_raft_presenter::panels::course::view::course_view;
 use mini_raft_presenter::panels::experiment::view::experiment_view;
@@ -8,6 +9,9 @@ use mini_raft_presenter::t;
 use super::course::use_open_lesson;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run};
+
+/// How long the button ignores presses after one, in milliseconds. That is longer than a double click takes.
+const REST_MS: u32 = 700;
 
 /// The card, if the run has experiments. Screen readers hear each success, and what to do next.
 #[component]
@@ -24,11 +28,15 @@ pub fn Experiment() -> impl IntoView {
         None => view.read().next.is_none().then(|| t!("To the course").to_owned()),
     });
     let lesson = run.view(Refresh::Event, |session| course_view(session).next);
-    let press = move |click: leptos::ev::MouseEvent| {
-        // The second half of a double click would take the next step, which nobody has read yet.
-        if click.detail() > 1 {
+    let is_resting = RwSignal::new(false);
+    let timer = StoredValue::new_local(None::<Timeout>);
+    let press = move |_| {
+        // A second click, tap or key would take the next step, which nobody has read yet.
+        if is_resting.get_untracked() {
             return;
         }
+        is_resting.set(true);
+        timer.set_value(Some(Timeout::new(REST_MS, move || is_resting.set(false))));
         if let Some((_, msgs)) = view.get_untracked().step.button {
             for msg in msgs {
                 dispatcher.send(msg);
@@ -59,7 +67,9 @@ pub fn Experiment() -> impl IntoView {
                 <div class="experiment-step">
                     <p aria-live="polite">{sentence}</p>
                     <Show when=move || button.read().is_some()>
-                        <button class="primary" type="button" on:click=press>{move || button.get()}</button>
+                        <button class="primary" type="button" aria-disabled=move || is_resting.get().then_some("true") on:click=press>
+                            {move || button.get()}
+                        </button>
                     </Show>
                 </div>
             </section>
