@@ -89,6 +89,30 @@ pageTest("A screen reader finds the timers that the first lesson asks about", { 
   assert.equal(await timers.count(), 0, "the timers are not introduced yet");
 });
 
+/** Waits until the page's announcement matches. */
+const announces = (page, pattern) => page.locator(".page > [aria-live]", { hasText: pattern }).waitFor();
+
+pageTest("A card is announced once, as plain text, and a term is defined only on request", { fragment: "#lesson=1" }, async ({ page }) => {
+  await announces(page, (await page.locator(".lesson-say p").allTextContents()).join(" "));
+  assert.equal(await page.locator(".page > [aria-live] *, .lesson :is([aria-live], [role=status], [aria-description])").count(), 0);
+  const term = page.locator('.lesson [data-glossary="timer"]');
+  await term.focus();
+  assert.equal(await term.getAttribute("aria-description"), await page.getByRole("tooltip").textContent());
+
+  await page.getByRole("button", { name: "Step 4, page 5" }).click();
+  await page.getByRole("button", { name: "Show why it leads" }).click();
+  await announces(page, await page.locator(".why > p").first().textContent());
+});
+
+pageTest("Each view and each lesson has its own title", { fragment: "#lesson=0" }, async ({ page, openPage }) => {
+  const titles = new Set([await page.title()]);
+  for (const place of ["#lesson=1", "#view=play", "#view=laboratory"]) {
+    await openPage(place);
+    await eventually(page, `${place} has a new title`, (known) => !known.includes(document.title), [...titles]);
+    titles.add(await page.title());
+  }
+});
+
 const PLACES = ["#lesson=1.2", "#lesson=2", "#lesson=0", "#lesson=3.3", "#decide=17", "#questions=1.2", `${AFTER_COMMIT.fragment}&view=play`];
 
 pageTest("Tab never stops at what is hidden from a screen reader", { open: false }, async ({ page, openPage }) => {

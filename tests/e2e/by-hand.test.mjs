@@ -200,7 +200,7 @@ pageTest("A client's answer is lost, and its append counts once", PROJECTOR, asy
 function idsOnPage(page) {
   return page.evaluate(() => {
     const texts = [...document.querySelectorAll("body *:not(script, style, textarea)")].flatMap((element) => [
-      ...["aria-label", "aria-description", "aria-valuetext", "title", "placeholder"].map((name) => element.getAttribute(name)),
+      ...["aria-label", "aria-description", "data-meaning", "aria-valuetext", "title", "placeholder"].map((name) => element.getAttribute(name)),
       ...[...element.childNodes].filter((child) => child.nodeType === Node.TEXT_NODE).map((child) => child.data),
     ]);
     return [...new Set(texts.filter((text) => /node-\d|crash \d/.test(text)))];

@@ -49,7 +49,7 @@ export const watchWords = (page) => page.evaluate(watch, [KEPT.source, SAME.spli
 
 /** Runs in the page. */
 function watch([kept, same]) {
-  const ATTRIBUTES = ["aria-label", "aria-description", "aria-valuetext", "aria-roledescription", "title", "placeholder", "label"];
+  const ATTRIBUTES = ["aria-label", "aria-description", "data-meaning", "aria-valuetext", "aria-roledescription", "title", "placeholder", "label"];
   const misplaced = (window.misplaced = new Set());
   const check = (text, element) => {
     const language = element?.isConnected && !element.closest("script, style, textarea, [translate=no], .language-menu li") && element.closest("[lang]").lang;

@@ -6,6 +6,7 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::links::fragment;
 use mini_raft_presenter::msg::{Msg, PageView};
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
+use mini_raft_presenter::panels::speech::page_title;
 use mini_raft_presenter::session::PageSession;
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
@@ -88,6 +89,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         frame_loop::start(run, dispatcher, prefs, connection, announcement);
         follow_layout(prefs);
         follow_view(run, prefs);
+        follow_title(run, prefs);
         browser::follow_focus();
         browser::explain_terms();
         browser::submit_forms();
@@ -173,7 +175,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             <SignIn/>
             <TypedLogs/>
             <Handout/>
-            <p class="for-screen-readers" aria-live="polite">{news}</p>
+            <p class="for-screen-readers" aria-live="polite" aria-atomic="true">{news}</p>
         </div>
     }
 }
@@ -254,6 +256,18 @@ fn follow_view(run: RunHandle, prefs: Preferences) {
             prefs.projector.set(true);
         }
     });
+}
+
+/// Gives each view its own title. A saved file keeps its title in the view in which it opens.
+fn follow_title(run: RunHandle, prefs: Preferences) {
+    let first_title = document().title();
+    let first_view = prefs.view.get_untracked();
+    let is_saved = first_title.ends_with(" · Mini-Raft");
+    let title = run.view(Refresh::Event, move |session| {
+        let view = prefs.view.get();
+        if is_saved && view == first_view { first_title.clone() } else { page_title(session, view) }
+    });
+    effect(move || document().set_title(&title.read()));
 }
 
 /// Applies the layout that the fragment of the page's URL names, now and whenever the fragment changes.

@@ -6,6 +6,8 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
+use mini_raft_course::parts::Parts;
+use mini_raft_presenter::panels::speech::Speaker;
 use mini_raft_presenter::session::{Download, PageSession, WorkerTask};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
@@ -26,12 +28,6 @@ const CLOCK_MS: f64 = 90.0;
 const TEXT_MS: f64 = 120.0;
 /// Delay before the next frame while nothing moves but something is due soon, in milliseconds.
 const SOON_MS: u32 = 100;
-/// Minimum time between two announcements for screen readers, in milliseconds.
-const ANNOUNCEMENTS_MS: f64 = 1_500.0;
-/// Minimum time after the last announcement before new commits are announced, in milliseconds.
-const COMMITS_MS: f64 = 6_000.0;
-/// Maximum number of sentences in one announcement. Older ones are dropped.
-const ANNOUNCEMENTS_MAX: usize = 6;
 
 /// Starts the loop. It writes the announcements for screen readers to `news`.
 pub fn start(
@@ -50,14 +46,13 @@ pub fn start(
         news,
         animation: Animation::avoiding(use_shared().stage_words),
         last_frame_ms: None,
-        run_id: 0,
         event_revision: None,
         text_revision: None,
         text_ms: 0.0,
         clock_ms: 0.0,
         watches: false,
-        announcements: Vec::new(),
-        announced_ms: 0.0,
+        speaker: Speaker::default(),
+        parts: Parts::default(),
     });
     let frames =
         Rc::new(FrameScheduler { run, frame_loop, is_requested: Cell::default(), timer: Cell::default() });
@@ -69,6 +64,7 @@ pub fn start(
     let shared = use_shared();
     let restyle = move || {
         let (parts, highlighted) = untrack(|| (shared.parts.get(), shared.highlight.read().parts));
+        scheduler.frame_loop.borrow_mut().parts = parts;
         scheduler.frame_loop.borrow_mut().animation.restyle(parts, highlighted);
         scheduler.request();
     };
@@ -150,7 +146,6 @@ struct FrameLoop {
     news: RwSignal<String>,
     animation: Animation,
     last_frame_ms: Option<f64>,
-    run_id: u64,
     /// The session's revision at the last update of [`Refresh::Event`] views.
     event_revision: Option<u64>,
     /// The session's revision at the last update of [`Refresh::Text`] views, and the time of that update.
@@ -160,8 +155,9 @@ struct FrameLoop {
     clock_ms: f64,
     /// Whether the page receives events of a real cluster.
     watches: bool,
-    announcements: Vec<String>,
-    announced_ms: f64,
+    speaker: Speaker,
+    /// The parts that the page shows.
+    parts: Parts,
 }
 
 impl FrameLoop {
@@ -204,7 +200,7 @@ impl FrameLoop {
         session.player.expire(now_ms);
         session.arrange(now_ms, &movement);
         let (due, text_waits) = self.due(session, now_ms);
-        let announcements_wait = self.announce(session, now_ms);
+        self.announce(session);
         session.player.place_messages();
         self.animation.show(session);
 
@@ -217,7 +213,7 @@ impl FrameLoop {
             NextFrame::Frame
         } else if session.player.has_expiring()
             || text_waits
-            || announcements_wait
+            || self.speaker.is_waiting()
             || session.player.needs_backfill()
         {
             NextFrame::Soon
@@ -287,32 +283,13 @@ impl FrameLoop {
         (due, false)
     }
 
-    /// Announces the latest sentences to screen readers. Returns whether an announcement has to wait.
-    fn announce(&mut self, session: &mut PageSession, now_ms: f64) -> bool {
-        if self.run_id != session.run().id() {
-            self.run_id = session.run().id();
-            // Announcements about the previous run are no longer true.
-            self.announcements.clear();
-            self.news.set(String::new());
+    /// Passes the next announcement to screen readers, if one is due.
+    fn announce(&mut self, session: &mut PageSession) {
+        let Some(mut text) = self.speaker.update(session, self.parts, browser::now_ms()) else { return };
+        // A screen reader notices only a text that differs from the last.
+        if *self.news.read_untracked() == text {
+            text.push('\u{a0}');
         }
-        self.announcements.extend(session.player.announcer.take());
-        let has_news = !self.announcements.is_empty();
-        if !has_news && !session.player.announcer.has_committed() {
-            return false;
-        }
-        // Commits happen all the time in a healthy cluster, so the latest waits until there is no other news.
-        let interval_ms = if has_news { ANNOUNCEMENTS_MS } else { COMMITS_MS };
-        if now_ms - self.announced_ms < interval_ms {
-            return true;
-        }
-        if !has_news {
-            self.announcements.extend(session.player.announcer.take_committed());
-        }
-        self.announced_ms = now_ms;
-        let outdated = self.announcements.len().saturating_sub(ANNOUNCEMENTS_MAX);
-        let sentences = self.announcements.split_off(outdated);
-        self.announcements.clear();
-        self.news.set(session.names().in_text(&sentences.join(" ")));
-        false
+        self.news.set(text);
     }
 }

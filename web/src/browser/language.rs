@@ -7,7 +7,6 @@ use js_sys::Promise;
 use leptos::prelude::{document, window};
 use mini_raft_presenter::i18n::{self, Catalogue};
 use mini_raft_presenter::links::fragment;
-use mini_raft_presenter::phrase;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::{JsValue, wasm_bindgen};
 
@@ -108,13 +107,7 @@ fn read_once(tag: &str, text: &str) -> Option<&'static Catalogue> {
 
 /// Makes all new words those of this language, and tells the browser.
 pub fn set_language(tag: &str, catalogue: Option<&'static Catalogue>) {
-    let title = phrase!("Mini-Raft: five Raft nodes in your browser");
-    // A saved file has a title of its own.
-    let has_title = document().title() == title.get();
     i18n::set_catalogue(catalogue);
-    if has_title {
-        document().set_title(title.get());
-    }
     TAG.set(tag.to_owned());
     let _ = document().document_element().map(|root| root.set_attribute("lang", tag));
 }

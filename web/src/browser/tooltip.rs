@@ -105,6 +105,8 @@ fn open(term: &Element) {
         let _ = parent.append_child(&tooltip);
         let _ = tooltip.show_popover();
         let _ = term.set_attribute(OPEN, "");
+        // Only now, or a screen reader would read every definition in the middle of its sentence.
+        let _ = term.set_attribute("aria-description", &meaning);
         follow(term.clone(), tooltip, meaning);
     }
 }
@@ -112,6 +114,7 @@ fn open(term: &Element) {
 fn close() {
     if let Some(term) = find(OPEN_TERM) {
         let _ = term.remove_attribute(OPEN);
+        let _ = term.remove_attribute("aria-description");
     }
     if let Some(tooltip) = find(TOOLTIP) {
         tooltip.remove();
@@ -119,7 +122,7 @@ fn close() {
 }
 
 fn meaning_of(term: &Element) -> Option<String> {
-    term.get_attribute("aria-description")
+    term.get_attribute("data-meaning")
 }
 
 /// Keeps the tooltip at its term, which may move. Closes it when the term disappears, or becomes another one.

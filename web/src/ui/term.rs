@@ -29,6 +29,6 @@ pub fn meanings(name: &str) -> Option<String> {
 
 /// Marks these words as a term. [`explain_terms`](crate::browser::explain_terms) opens its tooltip.
 pub(super) fn term(definition: &'static Definition, words: AnyView) -> AnyView {
-    view! { <span data-glossary=definition.id tabindex="0" aria-description=glossary::meaning(definition)>{words}</span> }
+    view! { <span data-glossary=definition.id tabindex="0" data-meaning=glossary::meaning(definition)>{words}</span> }
         .into_any()
 }

@@ -35,6 +35,7 @@ use crate::panels::inspector::view::inspector_view_for;
 use crate::panels::logs::cell::cell_views;
 use crate::panels::logs::role::role_word;
 use crate::panels::logs::view::{LogView, logs_of, simple_log_view};
+use crate::panels::speech;
 use crate::panels::stage::figure::Tone;
 use crate::panels::stage::groups::GroupKind;
 use crate::panels::stage::note::Rank;
@@ -157,7 +158,10 @@ impl<'a> Screen<'a> {
                 }
             }
             if matches!(self.statement, Statement::State(State::Candidate { node: it, .. }) if it == node) {
-                let holds = self.caption.contains(&format!("it has {} and needs {needed}", yes.len()));
+                let holds = match yes.len() {
+                    0 => self.caption == format!("{node} asks for votes."),
+                    votes => self.caption.contains(&format!("it has {votes} and needs {needed}")),
+                };
                 self.agree("votes in the caption", holds, &count);
             }
             for (voter, why) in no.iter().filter_map(|voter| Some((voter, reason?))) {
@@ -407,12 +411,15 @@ fn all_parts_agree_in_random_runs() {
         let (mut run, mut heard) = (RandomRun::new(seed), Vec::new());
         for frame in 0..FRAMES {
             run.frame();
-            heard.extend(run.session.player.announcer.take());
+            for announcement in run.session.player.announcer.take() {
+                heard.extend(speech::news::sentence(&announcement, &run.session, Parts::ALL));
+            }
             if frame % 8 == 0 {
                 let mut screen = Screen::of(&mut run.session, format!("seed {seed}, frame {frame}"));
                 // In a deadlock, a screen reader leaves out the rule at the end of a sentence.
                 if let Statement::News(news) = screen.statement.clone()
                     && news.importance() > Importance::Routine
+                    && screen.session.analysis().is_current(&news)
                 {
                     let holds =
                         heard.contains(&screen.caption) || heard.contains(&text::statement::bare_news(&news));

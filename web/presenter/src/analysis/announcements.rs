@@ -1,46 +1,86 @@
-//! What a screen reader is told as the run goes on: the caption's news, without waiting for a reader.
+//! What a screen reader may be told as the run goes on, and whether that is still true when its turn comes.
 
-use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_core::raft::{NodeId, RoleName};
+use mini_raft_core::sim::{Event, EventKind, Status};
+use mini_raft_course::experiments::CLIENTS;
+use mini_raft_sim::servers::{has_broken_link, reaches_majority, works};
 
 use super::Analysis;
 use super::news::{News, begins_election};
-use super::states::State;
 
 /// Something to read aloud.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Announcement<'a> {
+pub(crate) enum Announcement {
     News(News),
-    /// The state of an election that has begun.
-    Election(State),
-    /// What the caption leaves to other parts of the page: a changed setting, or the finding of a check.
-    Event(&'a Event),
+    /// An election has begun.
+    Election,
+    /// This event ends a request of the visitor.
+    Answer(Box<Event>),
+    /// A command that is no news, such as a changed setting.
+    Command(Box<Event>),
+    /// The finding of a check.
+    Finding(Box<Event>),
+    /// The user has jumped to another moment.
+    Moment,
+    /// The page's reply to a control.
+    Reply(String),
 }
 
-impl<'a> Analysis<'a> {
-    /// Returns what has happened from the event `seq` on, in order.
-    pub fn announcements(self, seq: u64) -> Vec<Announcement<'a>> {
+impl Analysis<'_> {
+    /// Returns what has happened from the event `seq` on, in order, each with the number of its event.
+    pub(crate) fn announcements(self, seq: u64) -> Vec<(Announcement, u64)> {
         let mut all = Vec::new();
-        let mut has_election = false;
-        for event in self.milestones(seq, Default::default()).into_iter().rev() {
-            has_election |= begins_election(event);
+        let mut events = self.milestones(seq, Default::default());
+        // The end of the user's request is both a milestone and a request.
+        events.dedup_by_key(|event| event.seq);
+        for event in events.into_iter().rev() {
             let news = self.news_in(event);
-            let has_details = match event.kind {
-                EventKind::Violation(_) => true,
-                EventKind::Fault(_) => news.is_none(),
-                _ => false,
+            let other = match &event.kind {
+                EventKind::Violation(_) => Some(Announcement::Finding(event.clone().into())),
+                EventKind::Fault(_) if news.is_none() => Some(Announcement::Command(event.clone().into())),
+                EventKind::Return { client, .. } if CLIENTS.contains(&&*client.0) => {
+                    Some(Announcement::Answer(event.clone().into()))
+                }
+                _ => begins_election(event).then_some(Announcement::Election),
             };
             if let Some(news) = news {
                 // For example, "partitioned" replaces the news of the first link that was cut.
-                all.pop_if(|last| matches!(last, Announcement::News(earlier) if news.includes(earlier)));
-                all.push(Announcement::News(news));
+                all.pop_if(|(last, _)| matches!(last, Announcement::News(earlier) if news.includes(earlier)));
+                all.push((Announcement::News(news), event.seq));
             }
-            if has_details {
-                all.push(Announcement::Event(event));
+            if let Some(other) = other {
+                all.push((other, event.seq));
             }
-        }
-        if has_election && let Some(election) = self.states().into_iter().find(State::is_election) {
-            all.push(Announcement::Election(election));
         }
         all
+    }
+
+    /// Whether this news still describes the cluster. A listener takes it for the present, and sees no picture.
+    pub(crate) fn is_current(self, news: &News) -> bool {
+        let world = self.world;
+        match *news {
+            News::Crashed { node, .. } => self.node(node).is_none(),
+            News::Paused { node } => self.has_status(node, Status::Paused),
+            News::Restarted { node, .. } | News::Resumed { node } => self.has_status(node, Status::Running),
+            News::Replaced { node, .. } | News::SnapshotInstalled { node } => self.node(node).is_some(),
+            News::Won { node, term, .. } => {
+                self.is_leader(node) && self.node(node).is_some_and(|winner| winner.current_term() == term)
+            }
+            News::Deposed { node, .. } | News::Resigned { node } | News::Retired { node } => {
+                !self.is_leader(node)
+            }
+            News::Committed { leader, .. } => self.is_leader(leader) && reaches_majority(world, leader),
+            News::Cut { from, to, .. } => !works(world, from, to),
+            News::Partitioned => has_broken_link(world),
+            _ => true,
+        }
+    }
+
+    fn is_leader(self, id: NodeId) -> bool {
+        self.node(id).is_some_and(|node| node.role() == RoleName::Leader)
+    }
+
+    fn has_status(self, id: NodeId, status: Status) -> bool {
+        self.world.machine(id).is_some_and(|machine| machine.status() == status)
     }
 }

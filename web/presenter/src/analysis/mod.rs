@@ -9,7 +9,7 @@
 
 #[cfg(test)]
 mod agreement_tests;
-pub mod announcements;
+pub(crate) mod announcements;
 pub mod campaign;
 pub mod checked;
 pub mod commit;

@@ -133,7 +133,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// Returns the request that this event ends.
-    fn ended_by(self, event: &'a Event) -> Option<Request<'a>> {
+    pub(crate) fn ended_by(self, event: &'a Event) -> Option<Request<'a>> {
         let EventKind::Return { op, result, served_by, .. } = &event.kind else { return None };
         let flaw = if self.violations(Property::Linearizability).any(|(seq, _)| *seq == event.seq) {
             // If all servers have applied the same commands once each, a wrong read can only be a stale one.

@@ -82,7 +82,7 @@ impl State {
     }
 
     /// Whether a server asks for votes or pre-votes.
-    pub(super) fn is_election(&self) -> bool {
+    pub(crate) fn is_election(&self) -> bool {
         matches!(
             self,
             State::Candidate { .. }

@@ -26,6 +26,7 @@ pub mod playback;
 pub mod rules;
 pub mod scenarios;
 pub mod source;
+pub mod speech;
 pub mod stage;
 pub mod state_machines;
 pub mod timeline;

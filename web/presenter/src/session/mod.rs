@@ -53,7 +53,7 @@ use self::odds::OddsState;
 pub use self::outbox::{ClusterRequest, Download, Outbox, WorkerTask};
 pub(crate) use self::play_scenario::{free_client, without_old_count};
 pub use self::player::{
-    Announcer, Breakpoints, Movement, NoticeView, Notices, Offer, Playback, Player, StageLayout, Tone,
+    Breakpoints, Movement, NoticeView, Notices, Offer, Playback, Player, StageLayout, Tone,
 };
 pub use self::recording::RecordingLoader;
 pub use self::run::ActiveRun;

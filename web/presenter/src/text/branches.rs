@@ -3,6 +3,7 @@
 use mini_raft_core::sim::Command;
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Branch, BranchId, Branches, Origin};
+use mini_raft_course::parts::{Part, Parts};
 
 use super::{Names, command, moment};
 use crate::i18n::Phrase;
@@ -107,9 +108,12 @@ pub fn names(branches: &Branches) -> Vec<(BranchId, String)> {
     names
 }
 
-/// Describes a moment of the run for screen readers: the time and the leader.
-pub fn time_and_leader(at_us: u64, leader: Option<(u32, u64)>, names: &Names) -> String {
+/// Describes a moment of the run for screen readers: the time, and the leader if the timeline shows leaders.
+pub fn spoken_moment(at_us: u64, leader: Option<(u32, u64)>, names: &Names, parts: Parts) -> String {
     let moment = moment(Micros(at_us));
+    if !parts.has(Part::Leaders) {
+        return moment;
+    }
     match leader {
         Some((node, term)) => tr!("{moment}, {server} leads term {term}", server = names.node(node)),
         None => tr!("{moment}, no leader"),

@@ -68,6 +68,8 @@ pub fn state(state: &State, world: &World) -> String {
         State::TooSlow(_) => {
             tr!("Messages are too slow for an election: lower the latency, or make the timers longer.")
         }
+        // Its own vote counts only once that is on its disk, but "it has 0" would deny that it votes for itself.
+        State::Candidate { node, votes: 0, quorum: Some(_), .. } => tr!("{node} asks for votes."),
         State::Candidate { node, votes, quorum: Some(Quorum { needed, .. }), has_timed_out } => {
             if has_timed_out {
                 tr!("{node} times out and asks for votes: it has {votes} and needs {needed}.")

@@ -13,7 +13,7 @@ use crate::state::{Refresh, use_dispatcher, use_run};
 /// How long the button ignores presses after one, in milliseconds. That is longer than a double click takes.
 const REST_MS: u32 = 700;
 
-/// The card, if the run has experiments. Screen readers hear each success, and what to do next.
+/// The card, if the run has experiments.
 #[component]
 pub fn Experiment() -> impl IntoView {
     let run = use_run();
@@ -62,10 +62,10 @@ pub fn Experiment() -> impl IntoView {
                 tabindex="-1"
             >
                 <p class="experiment-count">{move || view.read().heading()}</p>
-                <p class="experiment-success" aria-live="polite">{move || success.get().map(|words| format!("✓ {words}"))}</p>
+                <p class="experiment-success">{move || success.get().map(|words| format!("✓ {words}"))}</p>
                 <p class="experiment-dots" aria-hidden="true">{(0..view.read_untracked().done.len()).map(dot).collect_view()}</p>
                 <div class="experiment-step">
-                    <p aria-live="polite">{sentence}</p>
+                    <p>{sentence}</p>
                     <Show when=move || button.read().is_some()>
                         <button class="primary" type="button" aria-disabled=move || is_resting.get().then_some("true") on:click=press>
                             {move || button.get()}

@@ -51,7 +51,7 @@ fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>)
             let term = glossary::mentions(&name).first().map(|mention| mention.definition);
             let id = term.map(|term| term.id);
             let meaning = term.map(glossary::meaning);
-            view! { <FieldButton field attr:data-glossary=id attr:aria-description=meaning>{sentence(name)}</FieldButton> }
+            view! { <FieldButton field attr:data-glossary=id attr:data-meaning=meaning>{sentence(name)}</FieldButton> }
                 .into_any()
         }
         // A key of the state machine is the user's own word, even if it is spelled like a term of the glossary.

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_presenter::msg::CourseMsg;
 use mini_raft_presenter::panels::course::view::AchievementView;
-use mini_raft_presenter::panels::lesson::checklist::{PartView, TaskState};
+use mini_raft_presenter::panels::lesson::checklist::PartView;
 use mini_raft_presenter::panels::lesson::view::{AnswerView, ChoiceSign, ChoiceView};
 use mini_raft_presenter::t;
 
@@ -75,12 +75,7 @@ pub(super) fn Checklist(parts: Vec<PartView>) -> impl IntoView {
 }
 
 fn task_part(PartView { name, state, note }: PartView) -> impl IntoView {
-    let spoken = match state {
-        TaskState::Open => t!("part of a task" => "to do"),
-        TaskState::Done => t!("part of a task" => "done"),
-        TaskState::Failed => t!("part of a task" => "failed"),
-    };
-    item(state.name(), spoken, explained(name).into_any(), sentence(note), false)
+    item(state.name(), state.spoken(), explained(name).into_any(), sentence(note), false)
 }
 
 fn show(msg: CourseMsg) -> impl IntoView {

@@ -136,22 +136,22 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
         let name = state.map_or("", TaskState::name);
         (!words.is_empty()).then(|| view! { <p class="lesson-state" data-state=name>{sentence(words)}</p> })
     };
-    // A screen reader announces only changes inside an element that already exists.
+    // The presenter's `speech` reads these words to screen readers.
     view! {
         <div class="lesson-body">
-            <div class="lesson-say" role="status">
+            <div class="lesson-say">
                 {move || answer.get().map(|answer| view! { <Verdict answer/> })}
                 {move || text::paragraphs(&say.read())}
             </div>
             <div class="lesson-now" data-details=has_details>
-                <div aria-live="polite">{move || answer.get().map(|answer| view! { <Answer answer/> })}</div>
+                <div>{move || answer.get().map(|answer| view! { <Answer answer/> })}</div>
                 {move || question.get().map(|question| view! { <Question question/> })}
                 {move || view! { <Checklist parts=parts.get()/> }}
                 {move || line("lesson-rule", rule.get())}
-                <div aria-live="polite">{move || line("lesson-hint", hint.get())}</div>
+                <div>{move || line("lesson-hint", hint.get())}</div>
                 {move || achievement.get().map(|achievement| view! { <Achievement achievement/> })}
                 <div class="lesson-status" data-state=move || state.read().state.map_or("", TaskState::name)>
-                    <div role="status">{judgement}</div>
+                    <div>{judgement}</div>
                     <Show when=move || view.read().offers_help><StartOver/><ShowMe/></Show>
                 </div>
             </div>

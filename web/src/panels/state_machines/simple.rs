@@ -83,7 +83,7 @@ pub fn RequestForm() -> impl IntoView {
     let verdict_width = || format!("{:.1}em", text_width(ChecksView::default().verdict()));
     let answer = move || {
         view! {
-            <p class="request-answer" aria-live="polite" style=("--verdict", verdict_width()) data-state=move || last.read().as_ref().map(|(state, _)| RequestState::name(*state))>
+            <p class="request-answer" style=("--verdict", verdict_width()) data-state=move || last.read().as_ref().map(|(state, _)| RequestState::name(*state))>
                 {move || last.get().map(|(_, words)| sentence(words))}
             </p>
         }

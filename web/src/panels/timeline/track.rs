@@ -46,9 +46,10 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             (right, _) => state.pan(right),
         }
     };
+    let parts = use_shared().parts;
     let spoken_position = move || {
         let now_us = now_us.get();
-        text::branches::time_and_leader(now_us, view.read().leader_at(now_us), &view.read().names)
+        text::branches::spoken_moment(now_us, view.read().leader_at(now_us), &view.read().names, parts.get())
     };
     view! {
         <div

@@ -482,7 +482,7 @@ fn the_captions_tell_of_an_election_a_write_a_crash_and_a_restart() {
     told.dedup();
     let expected = [
         "There is no leader, so each server waits for its timer: the ring around it.",
-        "node-1 times out and asks for votes: it has 0 and needs 3.",
+        "node-1 asks for votes.",
         "node-1 times out and asks for votes: it has 1 and needs 3.",
         "node-1 times out and asks for votes: it has 2 and needs 3.",
         "node-1 becomes the leader of term 1 with 3 votes, a majority.",
@@ -493,7 +493,7 @@ fn the_captions_tell_of_an_election_a_write_a_crash_and_a_restart() {
         "node-1 is the leader, and its heartbeats restart the timers.",
         "The leader, node-1, has crashed, so its heartbeats stop.",
         "There is no leader, so each server waits for its timer: the ring around it.",
-        "node-3 times out and asks for votes: it has 0 and needs 3.",
+        "node-3 asks for votes.",
         "node-3 times out and asks for votes: it has 1 and needs 3.",
         "node-3 times out and asks for votes: it has 2 and needs 3.",
         "node-3 becomes the leader of term 2 with 3 votes, a majority.",

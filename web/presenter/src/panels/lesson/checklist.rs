@@ -33,6 +33,15 @@ pub enum TaskState {
 }
 
 impl TaskState {
+    /// Returns what a screen reader says in place of its sign.
+    pub fn spoken(self) -> &'static str {
+        match self {
+            TaskState::Open => t!("part of a task" => "to do"),
+            TaskState::Done => t!("part of a task" => "done"),
+            TaskState::Failed => t!("part of a task" => "failed"),
+        }
+    }
+
     /// Returns the value of `data-sign` and `data-state`.
     pub fn name(self) -> &'static str {
         match self {

@@ -8,6 +8,8 @@ pub(super) use self::commands::commands;
 use self::commands::{beyond_limits, refused_change};
 use super::selection::message_beside;
 use super::{NoticeView, PageSession, play_scenario};
+use crate::analysis::announcements::Announcement;
+use crate::analysis::news::News;
 use crate::cluster_view::menu::{message_items, msg_of_key};
 use crate::msg::{ClusterMsg, Direction, PageView, Selection};
 use crate::text::refusal::of_command;
@@ -18,6 +20,14 @@ impl PageSession {
         self.player.notices.clear_refusal();
         if let Err(why) = self.try_change_cluster(msg) {
             self.player.notices.refuse(why);
+            return;
+        }
+        self.player.announcer.hurry();
+        // No event tells of a request that has to queue, and one that a guest sends for the visitor is no news.
+        if let ClusterMsg::Request { op, .. } = msg
+            && !self.run().is_by_hand()
+        {
+            self.player.announcer.push(Announcement::News(News::Requested { op: op.clone() }));
         }
     }
 

@@ -18,7 +18,7 @@ use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Command, Event};
 use mini_raft_core::time::Micros;
 
-pub use self::announcer::Announcer;
+use self::announcer::Announcer;
 pub use self::breakpoints::Breakpoints;
 use self::key_moments::KeyMoments;
 pub use self::notices::{NoticeView, Notices, Offer, Tone};
@@ -28,6 +28,7 @@ pub use self::stage::{Movement, StageLayout};
 pub(super) use self::switch_run::Handover;
 use self::switch_run::PreviousRun;
 use super::run::ActiveRun;
+use crate::analysis::announcements::Announcement;
 use crate::analysis::news::only_steers_move;
 use crate::i18n::in_english;
 use crate::msg::{BreakCondition, Breakpoint, PlaybackMsg};
@@ -57,8 +58,8 @@ pub struct Player {
     pub stage: StageLayout,
     /// The notice, and the reason for a refusal.
     pub notices: Notices,
-    /// The sentences for screen readers.
-    pub announcer: Announcer,
+    /// The news for screen readers.
+    pub(crate) announcer: Announcer,
     /// A number that changes whenever anything other than the present moment may have changed.
     pub revision: u64,
     /// How often the run has jumped to a distant moment of its branch.
@@ -260,13 +261,13 @@ impl Player {
         self.stage.clear_fading();
         self.playback.drop_remainder();
         self.changes.new_past = true;
+        self.announcer.forget_from(0);
         self.enter_branch(parted_at);
     }
 
     /// Announces the present moment and the leader, after a jump in time.
     pub(super) fn announce_moment(&mut self) {
-        let leader = self.run.world().leading().map(|leader| (leader.id().0, leader.current_term().0));
-        self.announcer.say(text::branches::time_and_leader(self.run.now().0, leader, &self.run.names()));
+        self.announcer.push(Announcement::Moment);
     }
 
     /// Runs a search that moves through the run. If it passes the end of the scenario, the result is not shown yet.
@@ -301,13 +302,10 @@ impl Player {
     }
 
     fn announce_last_event(&mut self) {
-        // The announcer already has sentences for important events, such as a crash or a new leader.
-        if self.announcer.has_news() {
-            return;
-        }
         let Some(last) = self.run.past().events.back() else { return };
         let is_hidden = self.run.is_by_hand() && only_steers_move(last);
-        if !is_hidden {
+        // An important event, such as a crash or a new leader, has a sentence already.
+        if !is_hidden && !self.announcer.has_news_of(last.seq) {
             self.announcer.say(text::event(last));
         }
     }
@@ -326,6 +324,7 @@ impl Player {
     /// Jumps beyond the known part of the run. Stops earlier if an event meets a break-point.
     fn skip_ahead(&mut self) {
         self.set_playing(false);
+        let first_skipped = self.run.event_count();
         let known_until = self.run.timeline().end();
         // Only new events meet break-points. At the end of the known part, some may share its last microsecond.
         let first_new = if self.run.timeline().is_at_end() { self.run.event_count() } else { u64::MAX };
@@ -348,6 +347,7 @@ impl Player {
                 break;
             }
         }
+        self.announcer.observe_answers(self.run.analysis(), first_skipped);
         self.announce_moment();
     }
 
@@ -357,7 +357,7 @@ impl Player {
         }
         self.stage.clear_fading();
         self.playback.drop_remainder();
-        self.announcer.forget_committed();
+        self.announcer.forget_commit();
         self.run.jump(at);
     }
 
@@ -405,6 +405,9 @@ impl Player {
     /// Notes that the run has moved in time, and raises `revision` if the panels have something new to show.
     fn after_move(&mut self) {
         let count = self.run.event_count();
+        if count < self.event_count {
+            self.announcer.forget_from(count);
+        }
         if self.event_count != count {
             self.event_count = count;
             self.revision += 1;

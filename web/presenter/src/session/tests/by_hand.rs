@@ -153,14 +153,19 @@ fn the_caption_and_the_inspector_say_who_must_come_back_before_an_entry_can_be_l
 #[test]
 fn a_screen_reader_hears_the_moves_and_not_the_commands_that_steer_them() {
     let mut session = opened(ByHandMsg::Begin);
-    session.player.announcer.take();
-    ["lead 1", "copy 2 2", "crash 1"].into_iter().for_each(|next| make(&mut session, next));
+    session.hear();
+    let mut heard = Vec::new();
+    for next in ["lead 1", "copy 2 2", "crash 1"] {
+        make(&mut session, next);
+        heard.extend(session.hear());
+    }
     session.update(ClusterMsg::Cut { from: 1, to: 2 });
     wait(&mut session);
-    let heard = session.names().in_text(&session.player.announcer.take().join(" "));
+    heard.extend(session.hear());
+    let heard = session.names().in_text(&heard.join(" "));
     assert_eq!(
         heard,
-        "S1 times out and asks for votes: it has 0 and needs 3. S1 becomes the leader of term 2 with 3 votes, a majority. \
+        "S1 becomes the leader of term 2 with 3 votes, a majority. \
          The leader, S1, has crashed, so its heartbeats stop. The link from S2 to S3 breaks, and nobody is told."
     );
 }

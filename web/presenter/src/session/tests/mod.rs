@@ -60,6 +60,12 @@ impl PageSession {
         self.player.notices.current()
     }
 
+    /// Takes the news for a screen reader.
+    fn hear(&mut self) -> Vec<String> {
+        let waiting = self.player.announcer.take();
+        crate::panels::speech::news::sentences(&waiting, self, mini_raft_course::parts::Parts::ALL)
+    }
+
     fn refusal(&self) -> Option<&str> {
         self.player.notices.refusal()
     }
@@ -364,27 +370,27 @@ fn a_change_of_the_cluster_that_comes_too_early_is_refused() {
 fn a_screen_reader_hears_of_links_and_commits_in_one_sentence_each() {
     let (mut session, leader) = led();
     session.update(PlaybackMsg::SetSpeed(1.0));
-    session.player.announcer.take();
+    session.hear();
     session.update(ClusterMsg::Isolate(leader));
-    assert_eq!(
-        session.player.announcer.take(),
-        ["Several links break, and only a majority can still decide."]
-    );
+    assert_eq!(session.hear(), ["Several links break, and only a majority can still decide."]);
     session.update(ClusterMsg::Rejoin(leader));
-    assert_eq!(session.player.announcer.take(), ["The links heal, and the later term wins."]);
+    assert_eq!(session.hear(), ["The links heal, and the later term wins."]);
     session.advance(2_000.0, || false);
-    let sentence = session.player.announcer.take_committed().unwrap_or_default();
+    let [sentence] = &session.hear()[..] else { panic!("only the latest commit is news") };
     assert!(sentence.contains(&format!("node-{leader}")) && sentence.contains("commit"), "{sentence}");
-    assert_eq!(session.player.announcer.take_committed(), None);
+    assert!(session.hear().is_empty());
 }
 
 #[test]
 fn a_screen_reader_is_not_told_that_a_lost_majority_can_go_on() {
     let (mut session, leader) = led();
-    session.player.announcer.take();
+    session.hear();
     let others = [1, 2, 3].map(|step| (leader + step) % 5);
-    others.into_iter().for_each(|node| session.update(ClusterMsg::Crash(node)));
-    let heard = session.player.announcer.take();
+    let mut heard = Vec::new();
+    for node in others {
+        session.update(ClusterMsg::Crash(node));
+        heard.extend(session.hear());
+    }
     assert_eq!(heard[1], format!("node-{} has crashed, but a majority is enough to go on.", others[1]));
     assert_eq!(heard[2..], [format!("node-{} crashes.", others[2])]);
 }
@@ -395,8 +401,8 @@ fn a_screen_reader_hears_of_an_action_that_begins_a_branch() {
     let now = session.world().now();
     session.update(PlaybackMsg::RunTo { at_us: now.0 + 100_000 });
     session.update(PlaybackMsg::Seek { at_us: now.0 });
-    session.player.announcer.take();
+    session.hear();
     session.update(ClusterMsg::Crash(leader));
     let crash = format!("The leader, node-{leader}, has crashed, so its heartbeats stop.");
-    assert_eq!(session.player.announcer.take(), [&crash, text::branches::BEGUN.get()]);
+    assert_eq!(session.hear(), [&crash, text::branches::BEGUN.get()]);
 }

@@ -1,0 +1,129 @@
+//! The words of a lesson's card, of Play's card and of the inspector, as lines of plain text.
+
+use mini_raft_course::parts::{Part, Parts};
+
+use super::news::as_sentence;
+use crate::msg::{PageView, Selection};
+use crate::panels::experiment::view::experiment_view;
+use crate::panels::inspector::view::inspector_view;
+use crate::panels::lesson::view::{ChoiceSign, LessonView, QuestionView, lesson_view};
+use crate::session::PageSession;
+use crate::{t, text, tr};
+
+/// What the cards say at one moment.
+#[derive(Default)]
+pub(super) struct Cards {
+    /// The title of the lesson, or else the name of the view.
+    heading: String,
+    run: u64,
+    /// The link to a lesson's step, and the position of its page.
+    page: Option<(String, usize)>,
+    lines: Vec<String>,
+    /// What is selected, and the inspector's main question and answer about it.
+    explanation: Option<(Selection, Vec<String>)>,
+    /// Whether the card only asks to watch, which need not interrupt the listener.
+    pub(super) can_wait: bool,
+}
+
+impl Cards {
+    pub(super) fn of(session: &PageSession, parts: Parts) -> Cards {
+        let mut cards = Cards {
+            heading: session.view().label().to_owned(),
+            run: session.run().id(),
+            explanation: explanation(session, parts),
+            ..Cards::default()
+        };
+        if let Some(lesson) = lesson_view(session) {
+            cards.lines = lesson_lines(&lesson, session);
+            cards.heading = lesson.title;
+            cards.page = Some((lesson.link, lesson.at));
+        } else if session.view() == PageView::Play
+            && let Some(experiment) = experiment_view(session)
+        {
+            cards.can_wait = experiment.step.button.is_none() && experiment.success.is_none();
+            cards.lines.extend(experiment.success.map(str::to_owned));
+            cards.lines.push(experiment.step.sentence.to_owned());
+            // The button comes and goes, so it does not have the focus.
+            cards.lines.extend(experiment.step.button.map(|(name, _)| tr!("Button: {name}.")));
+        }
+        cards
+    }
+
+    /// Returns the sentences that are new to somebody who has heard the earlier cards. A new page is new as a whole.
+    pub(super) fn lines_since(&self, earlier: &Cards) -> Vec<String> {
+        let mut lines = Vec::new();
+        let is_same_page = self.page == earlier.page;
+        if self.heading != earlier.heading {
+            lines.push(self.heading.as_str());
+        } else if is_same_page && self.run != earlier.run {
+            lines.push(t!("A new run begins."));
+        }
+        for line in &self.lines {
+            if !is_same_page || !earlier.lines.contains(line) {
+                lines.push(line);
+            }
+        }
+        // The answer changes as the run goes on, and is read only when the user asks.
+        if let Some((selection, words)) = &self.explanation
+            && earlier.explanation.as_ref().is_none_or(|(before, _)| before != selection)
+        {
+            lines.extend(words.iter().map(String::as_str));
+        }
+        let paragraphs = lines.into_iter().flat_map(str::lines).filter(|paragraph| !paragraph.is_empty());
+        paragraphs.map(|paragraph| as_sentence(paragraph.replace("**", ""))).collect()
+    }
+}
+
+fn lesson_lines(lesson: &LessonView, session: &PageSession) -> Vec<String> {
+    if lesson.shows_other_run {
+        return vec![tr!("The page shows another run.")];
+    }
+    let mut lines = Vec::new();
+    if let Some(answer) = &lesson.answer {
+        lines.extend([answer.verdict.clone(), answer.right.clone()]);
+    }
+    lines.push(lesson.say.clone());
+    for choice in lesson.answer.iter().flat_map(|answer| &answer.choices) {
+        if matches!(choice.sign, ChoiceSign::Mistaken | ChoiceSign::Missed) && !choice.why.is_empty() {
+            lines.extend([choice.remark.to_owned(), choice.name.clone(), choice.why.clone()]);
+        }
+    }
+    lines.extend(lesson.question.iter().flat_map(question_lines));
+    for part in &lesson.parts {
+        lines.push(tr!(
+            "{name}: {words}",
+            name = text::capital(part.state.spoken().to_owned()),
+            words = part.name
+        ));
+        // A note may change with each event.
+        if !session.player.is_playing() {
+            lines.push(part.note.clone());
+        }
+    }
+    lines.extend([lesson.rule.clone(), lesson.hint.clone(), lesson.state.words.clone()]);
+    lines
+}
+
+fn question_lines(question: &QuestionView) -> Vec<String> {
+    let mut lines = Vec::new();
+    if let Some((_, ask)) = &question.case {
+        lines.push(ask.clone());
+    }
+    // Nobody can compare logs at one hearing.
+    if !question.are_logs && !question.choices.is_empty() {
+        let names = question.choices.iter().map(|(_, name)| as_sentence(name.clone()));
+        lines.push(tr!("{name}: {words}", name = t!("The choices"), words = text::sentences(names)));
+    }
+    lines
+}
+
+fn explanation(session: &PageSession, parts: Parts) -> Option<(Selection, Vec<String>)> {
+    let selection = session.selection.current();
+    // To cut a link selects it too. In the laboratory, the inspector is one of several tabs.
+    let is_asked_for = !matches!(selection, Selection::Nothing | Selection::Link { .. });
+    if !is_asked_for || !parts.has(Part::Inspector) || parts.has(Part::Laboratory) {
+        return None;
+    }
+    let why = inspector_view(session, parts).why?;
+    Some((selection, vec![why.question, why.answer]))
+}

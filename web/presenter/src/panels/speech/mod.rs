@@ -1,0 +1,105 @@
+//! What a screen reader announces: the news of the run, and then what is new on the card, as one plain text.
+//!
+//! A screen reader reads the changes of several live regions, or of several elements in one, in an order of its own. So
+//! the cards are no live regions, and the page has one for this text.
+
+mod cards;
+pub(crate) mod news;
+#[cfg(test)]
+mod tests;
+
+use mini_raft_course::parts::Parts;
+
+use self::cards::Cards;
+use crate::analysis::announcements::Announcement;
+use crate::analysis::news::News;
+use crate::msg::PageView;
+use crate::session::PageSession;
+use crate::{t, text};
+
+/// How long changes gather before they are announced together, in real milliseconds. A dialog closes and the focus
+/// moves in that time. Either would cut the announcement off.
+const GATHER_MS: f64 = 300.0;
+/// While the run plays, news that the user does not wait for needs this much time since the last announcement.
+const NEWS_MS: f64 = 6_000.0;
+/// A commit needs this much, and never waits for it.
+const COMMIT_MS: f64 = 20_000.0;
+
+/// Decides what a screen reader announces, and when.
+#[derive(Default)]
+pub struct Speaker {
+    /// The cards as the user has heard them.
+    cards: Cards,
+    /// The session's revision when those were read.
+    revision: Option<u64>,
+    /// The real time at which the changes since then have gathered.
+    due_ms: Option<f64>,
+    spoke_ms: f64,
+    /// Whether the latest news was an election. A server that cannot win begins one after the other.
+    has_told_election: bool,
+}
+
+impl Speaker {
+    /// Returns what to announce at this real time, on a page that shows these parts.
+    pub fn update(&mut self, session: &mut PageSession, parts: Parts, now_ms: f64) -> Option<String> {
+        if self.revision == Some(session.player.revision) && session.player.announcer.is_empty() {
+            self.due_ms = None;
+            return None;
+        }
+        if now_ms < *self.due_ms.get_or_insert(now_ms + GATHER_MS) {
+            return None;
+        }
+        self.due_ms = None;
+        self.revision = Some(session.player.revision);
+
+        let cards = Cards::of(session, parts);
+        let new_lines = cards.lines_since(&self.cards);
+        let is_playing = session.player.is_playing();
+        let silence_ms = now_ms - self.spoke_ms;
+        let announcer = &mut session.player.announcer;
+        let is_awaited = announcer.is_urgent() || (!new_lines.is_empty() && !cards.can_wait);
+        if is_playing && (is_awaited || silence_ms < COMMIT_MS) {
+            announcer.forget_commit();
+        }
+        if is_playing && !is_awaited && silence_ms < NEWS_MS {
+            return None;
+        }
+        self.cards = cards;
+        let mut sentences = self.take_news(session, parts);
+        sentences.extend(new_lines);
+        if sentences.is_empty() {
+            return None;
+        }
+        self.spoke_ms = now_ms;
+        Some(session.names().in_text(&text::sentences(sentences)))
+    }
+
+    /// Whether [`Speaker::update`] needs another call soon, even if nothing happens.
+    pub fn is_waiting(&self) -> bool {
+        self.due_ms.is_some()
+    }
+
+    fn take_news(&mut self, session: &mut PageSession, parts: Parts) -> Vec<String> {
+        let mut chosen = Vec::new();
+        for announcement in session.player.announcer.take() {
+            match announcement {
+                Announcement::Election if self.has_told_election && session.player.is_playing() => continue,
+                Announcement::Election => self.has_told_election = true,
+                Announcement::News(News::Committed { .. } | News::Requested { .. })
+                | Announcement::Answer(_) => {}
+                _ => self.has_told_election = false,
+            }
+            chosen.push(announcement);
+        }
+        news::sentences(&chosen, session, parts)
+    }
+}
+
+/// Returns the title of the browser's tab. Play is the front page, so it keeps the title that the page loads with.
+pub fn page_title(session: &PageSession, view: PageView) -> String {
+    match (view, session.course.open()) {
+        (PageView::Play, _) => t!("Mini-Raft: five Raft nodes in your browser").to_owned(),
+        (PageView::Learn, Some(open)) => format!("{} · {} · Mini-Raft", open.title(), view.label()),
+        _ => format!("{} · Mini-Raft", view.label()),
+    }
+}

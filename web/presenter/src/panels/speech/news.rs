@@ -1,0 +1,114 @@
+//! The news of the run for the ear. It is worded when it is spoken, and names only parts that the page shows.
+
+use mini_raft_course::parts::{Part, Parts};
+
+use crate::analysis::announcements::Announcement;
+use crate::analysis::news::News;
+use crate::analysis::states::State;
+use crate::session::PageSession;
+use crate::text::labels::full_stop;
+use crate::text::{self, statement};
+use crate::tr;
+
+/// Maximum number of sentences. Older ones are dropped, except for answers and broken promises.
+const SENTENCES_MAX: usize = 5;
+
+/// Words the announcements that are still true, each once.
+pub(crate) fn sentences(all: &[Announcement], session: &PageSession, parts: Parts) -> Vec<String> {
+    let mut sentences = Vec::new();
+    for announcement in all.iter().rev() {
+        let is_essential =
+            matches!(announcement, Announcement::Answer(_) | Announcement::News(News::Violation));
+        if (is_essential || sentences.len() < SENTENCES_MAX)
+            && let Some(sentence) = sentence(announcement, session, parts).map(as_sentence)
+            && !sentences.contains(&sentence)
+        {
+            sentences.push(sentence);
+        }
+    }
+    sentences.reverse();
+    sentences
+}
+
+/// Adds a full stop to words that end without one, so that the voice pauses before the next.
+pub(super) fn as_sentence(words: String) -> String {
+    let has_end =
+        words.trim_end_matches(['”', ')', '）']).ends_with(['.', '?', '!', ':', '。', '？', '！', '：']);
+    if has_end { words } else { full_stop(&words) }
+}
+
+pub(crate) fn sentence(announcement: &Announcement, session: &PageSession, parts: Parts) -> Option<String> {
+    let is_laboratory = parts.has(Part::Laboratory);
+    match announcement {
+        Announcement::News(news) => of_news(news, session, parts),
+        Announcement::Election => of_election(session, parts),
+        // The laboratory's list of requests announces the answers, with their details.
+        Announcement::Answer(_) if is_laboratory => None,
+        Announcement::Answer(event) => {
+            let ended = session.analysis().ended_by(event)?;
+            let answer = text::request::answer(&ended);
+            Some(text::capital(tr!("{request}: {answer}.", request = text::op(ended.op))))
+        }
+        Announcement::Command(event) => Some(text::event(event)),
+        Announcement::Finding(event) => is_laboratory.then(|| text::event(event)),
+        Announcement::Moment => {
+            let leader = session.world().leading().map(|leader| (leader.id().0, leader.current_term().0));
+            Some(text::branches::spoken_moment(session.run().now().0, leader, &session.names(), parts))
+        }
+        Announcement::Reply(sentence) => Some(sentence.clone()),
+    }
+}
+
+fn of_news(news: &News, session: &PageSession, parts: Parts) -> Option<String> {
+    let analysis = session.analysis();
+    if !analysis.is_current(news) {
+        return None;
+    }
+    if !parts_named_by(news).iter().all(|part| parts.has(*part)) {
+        return in_first_words(news, parts);
+    }
+    // A lesson has no caption: its cards bring the rules, and say when an entry is committed.
+    if session.shows_lesson() {
+        return (!matches!(news, News::Committed { .. })).then(|| statement::bare_news(news));
+    }
+    // "A majority is enough to go on" would mislead. The caption announces the deadlock itself.
+    if analysis.states()[0].is_deadlock() {
+        return Some(statement::bare_news(news));
+    }
+    Some(statement::news(news, session.world()))
+}
+
+/// Returns the parts that the caption's sentence about this news takes for known.
+fn parts_named_by(news: &News) -> &'static [Part] {
+    match news {
+        News::Violation => &[Part::Checks],
+        News::Crashed { was_leader: true, .. } => &[Part::Roles, Part::Heartbeats],
+        News::Restarted { .. } | News::Replaced { .. } => &[Part::Roles, Part::Logs],
+        News::Won { .. } | News::Deposed { .. } => &[Part::Roles, Part::Terms],
+        News::Resigned { .. } | News::Retired { .. } => &[Part::Roles],
+        _ => &[],
+    }
+}
+
+/// Says what the stage shows of this news before a lesson has introduced those parts.
+fn in_first_words(news: &News, parts: Parts) -> Option<String> {
+    match *news {
+        News::Crashed { node, .. } => Some(tr!("{node} crashes")),
+        News::Restarted { node, .. } => Some(tr!("{node} restarts")),
+        News::Won { node, .. } if parts.has(Part::Roles) => Some(tr!("{node} leads")),
+        _ => None,
+    }
+}
+
+fn of_election(session: &PageSession, parts: Parts) -> Option<String> {
+    // Elections are introduced between the timers and the terms, and a later lesson may hide the timers again.
+    if !parts.has(Part::Timers) && !parts.has(Part::Terms) {
+        return None;
+    }
+    let state = session.analysis().states().into_iter().find(State::is_election)?;
+    // A count of votes would be out of date before the sentence ends.
+    if let State::Candidate { node, .. } = state {
+        return Some(tr!("{node} asks for votes."));
+    }
+    (!session.withholds_hints()).then(|| statement::state(&state, session.world()))
+}
