@@ -1,4 +1,4 @@
-// Accessibility: axe-core finds no serious problem in any view of the page, and screen readers announce events.
+// Accessibility: axe-core finds no problem in any view of the page, and screen readers announce events.
 
 import assert from "node:assert/strict";
 

@@ -160,7 +160,7 @@ function prefer([name, value]) {
   }
 }
 
-/** Returns the serious and critical findings of an axe-core scan, each as a line: rule, element, explanation. */
+/** Returns all findings of an axe-core scan, each as a line: rule, element, explanation. */
 export async function accessibilityFindings(page) {
   if (await page.evaluate(() => !window.axe)) {
     // The page's Content-Security-Policy would block a script element.
@@ -171,14 +171,13 @@ export async function accessibilityFindings(page) {
     // The scan takes many frames. It must see one state, and no colour in the middle of a fade.
     window.holdsFrames = true;
     for (const animation of document.getAnimations()) animation.finish();
-    // All rules run. But to describe every element that passes would take longer than the scan.
-    const { violations } = await window.axe.run(document, { resultTypes: ["violations"] });
+    // The default rules run, and the one for the size of targets. To describe every element that passes would take
+    // longer than the scan.
+    const { violations } = await window.axe.run(document, { rules: { "target-size": { enabled: true } }, resultTypes: ["violations"] });
     window.holdsFrames = false;
     return violations;
   });
-  return violations
-    .filter(({ impact }) => impact === "serious" || impact === "critical")
-    .flatMap(({ id, help, nodes }) => nodes.map(({ target }) => `${id} at ${target.join(" ")}: ${help}`));
+  return violations.flatMap(({ id, help, nodes }) => nodes.map(({ target }) => `${id} at ${target.join(" ")}: ${help}`));
 }
 
 /** Adds all errors of the pages in this context to `complaints`, and their requests to other hosts. */

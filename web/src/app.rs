@@ -8,6 +8,7 @@ use mini_raft_presenter::msg::{Msg, PageView};
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
 use mini_raft_presenter::panels::speech::page_title;
 use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::t;
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
 use crate::panels::author::Author;
@@ -153,7 +154,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             <Notice/>
             <Cards/>
             <Run/>
-            <div class="foot" use:watch_size=foot_resized>
+            <section class="foot" aria-label=t!("Controls") use:watch_size=foot_resized>
                 <Playback/>
                 <DrawerButtons open=drawer/>
                 <Show when=move || has_moves() && !shared.shows(Part::Laboratory) fallback=Timeline><Moves/></Show>
@@ -161,7 +162,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
                 <Show when=move || is_embedded.get()><FullPage/></Show>
                 <Show when=move || view.get() == PageView::Play><LearnButton/></Show>
                 <Show when=move || shared.faq_entry.read().is_some()><TakeOverButton/></Show>
-            </div>
+            </section>
             <MoreBelow/>
             <Author/>
             <Compare/>
@@ -196,6 +197,7 @@ fn Cards() -> impl IntoView {
 fn Run() -> impl IntoView {
     let shared = use_shared();
     let view = use_preferences().view;
+    let is_embedded = use_preferences().embedded;
     let has_all = move || shared.shows(Part::Laboratory);
     let figure = use_run().view(Refresh::Event, figure);
     let has_case = use_run().steady_view(|session| session.counterexample().is_some());
@@ -214,7 +216,9 @@ fn Run() -> impl IntoView {
         }
     };
     view! {
-        <div class="run" inert=move || figure.get() == Some(QuestionFigure::Logs)>
+        <main class="run" inert=move || figure.get() == Some(QuestionFigure::Logs)>
+            // An embedded page may lack the top bar, which has the first heading.
+            <Show when=move || is_embedded.get()><h1 class="for-screen-readers" translate="no">"Mini-Raft"</h1></Show>
             <Stage/>
             <div class="words">{words}</div>
             <div class="beside" inert=move || figure.get().is_some()>
@@ -229,7 +233,7 @@ fn Run() -> impl IntoView {
                 </div>
                 <SkipToLesson/>
             </div>
-        </div>
+        </main>
     }
 }
 

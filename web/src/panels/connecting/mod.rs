@@ -18,7 +18,7 @@ pub fn Connecting() -> impl IntoView {
     });
     let is_lost = run.view(Refresh::Event, |session| session.live.is_lost());
     view! {
-        <main class="start" data-source="connecting" role="status">
+        <main class="start" data-source="connecting" aria-live="polite">
             <strong>{move || sentence(tr!("Connecting to {server} …", server = node.read()))}</strong>
             <Show when=move || is_lost.get()>
                 <p>{t!("The node does not answer. The page keeps trying to reach it.")}</p>

@@ -63,8 +63,10 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
             <footer><button class="primary" type="button" on:click=go_back>{t!("Back to the lesson")}</button></footer>
         }
     };
+    // Such a question takes the place of the run, which is otherwise the main landmark.
+    let role = move || (view.read().figure == Some(QuestionFigure::Logs)).then_some("main");
     view! {
-        <section class="card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure.map(QuestionFigure::name)>
+        <section class="card lesson" role=role aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure.map(QuestionFigure::name)>
             <header>
                 <button
                     class="lesson-place link"

@@ -82,7 +82,7 @@ pub fn Stage() -> impl IntoView {
     let tap = Tap::new();
     let resized = move |width, height| dispatcher.send(Msg::StageSize { width, height });
     view! {
-        <main class="stage">
+        <div class="stage">
             <div
                 class="ring"
                 use:watch_size=resized
@@ -99,7 +99,7 @@ pub fn Stage() -> impl IntoView {
                 <WaitingMenu links=waiting stage open/>
                 <MessageCard message=message.into() stage/>
             </div>
-        </main>
+        </div>
     }
 }
 
