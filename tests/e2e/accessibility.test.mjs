@@ -95,7 +95,7 @@ const announces = (page, pattern) => page.locator(".page > [aria-live]", { hasTe
 pageTest("A card is announced once, as plain text, and a term is defined only on request", { fragment: "#lesson=1" }, async ({ page }) => {
   await announces(page, (await page.locator(".lesson-say p").allTextContents()).join(" "));
   assert.equal(await page.locator(".page > [aria-live] *, .lesson :is([aria-live], [role=status], [aria-description])").count(), 0);
-  const term = page.locator('.lesson [data-glossary="timer"]');
+  const term = page.locator('.lesson [data-glossary="timer"]').first();
   await term.focus();
   assert.equal(await term.getAttribute("aria-description"), await page.getByRole("tooltip").textContent());
 

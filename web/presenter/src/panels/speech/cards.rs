@@ -19,6 +19,9 @@ pub(super) struct Cards {
     /// The link to a lesson's step, and the position of its page.
     page: Option<(String, usize)>,
     lines: Vec<String>,
+    /// Whether the run plays, apart from a step or a move that ends by itself.
+    is_playing: bool,
+    shows_everything: bool,
     /// What is selected, and the inspector's main question and answer about it.
     explanation: Option<(Selection, Vec<String>)>,
     /// Whether the card only asks to watch, which need not interrupt the listener.
@@ -30,11 +33,14 @@ impl Cards {
         let mut cards = Cards {
             heading: session.view().label().to_owned(),
             run: session.run().id(),
+            is_playing: session.player.is_playing() && !session.run().is_by_hand(),
             explanation: explanation(session, parts),
             ..Cards::default()
         };
         if let Some(lesson) = lesson_view(session) {
             cards.lines = lesson_lines(&lesson, session);
+            cards.is_playing &= !session.course.open().is_some_and(|open| open.has_demo());
+            cards.shows_everything = lesson.shows_everything == Some(true);
             cards.heading = lesson.title;
             cards.page = Some((lesson.link, lesson.at));
         } else if session.view() == PageView::Play
@@ -57,17 +63,25 @@ impl Cards {
             lines.push(self.heading.as_str());
         } else if is_same_page && self.run != earlier.run {
             lines.push(t!("A new run begins."));
-        }
-        for line in &self.lines {
-            if !is_same_page || !earlier.lines.contains(line) {
-                lines.push(line);
-            }
+        } else if is_same_page && self.is_playing != earlier.is_playing {
+            lines.push(if self.is_playing { t!("The run plays.") } else { t!("The run is paused.") });
+        } else if self.shows_everything != earlier.shows_everything {
+            lines.push(if self.shows_everything {
+                t!("The page shows everything.")
+            } else {
+                t!("The page shows less.")
+            });
         }
         // The answer changes as the run goes on, and is read only when the user asks.
         if let Some((selection, words)) = &self.explanation
             && earlier.explanation.as_ref().is_none_or(|(before, _)| before != selection)
         {
             lines.extend(words.iter().map(String::as_str));
+        }
+        for line in &self.lines {
+            if !is_same_page || !earlier.lines.contains(line) {
+                lines.push(line);
+            }
         }
         let paragraphs = lines.into_iter().flat_map(str::lines).filter(|paragraph| !paragraph.is_empty());
         paragraphs.map(|paragraph| as_sentence(paragraph.replace("**", ""))).collect()
@@ -101,6 +115,10 @@ fn lesson_lines(lesson: &LessonView, session: &PageSession) -> Vec<String> {
         }
     }
     lines.extend([lesson.rule.clone(), lesson.hint.clone(), lesson.state.words.clone()]);
+    // The main button keeps the focus, and Orca does not notice its new name.
+    if !session.player.is_playing() {
+        lines.push(tr!("Button: {name}.", name = lesson.button.name));
+    }
     lines
 }
 

@@ -105,7 +105,6 @@ fn the_experiments_are_slow_enough_to_follow_and_each_request_gets_its_answer() 
     assert!(per_minute <= 12.0, "{per_minute}: {:#?}", listener.heard);
     listener.wait(120_000.0);
     let heard = listener.heard.join("\n");
-    println!("{per_minute}\n{heard}");
     for city in ["Oslo", "Paris", "Rome", "Seoul"] {
         assert_eq!(heard.matches(&format!("You send city = {city}.")).count(), 1, "{city}: {heard}");
         assert_eq!(heard.matches(&format!("Set “city” to “{city}”: ")).count(), 1, "{city}: {heard}");
@@ -124,7 +123,10 @@ fn news_that_is_no_longer_true_is_dropped() {
     listener.session.update(ClusterMsg::Crash(leader.0));
     listener.heard.clear();
     listener.wait(60_000.0);
-    assert_eq!(listener.heard, [format!("The leader, {leader}, has crashed, so its heartbeats stop.")]);
+    assert_eq!(
+        listener.heard,
+        [format!("The leader, {leader}, has crashed, so its heartbeats stop. The run is paused.")]
+    );
 }
 
 #[test]
