@@ -171,9 +171,13 @@ export async function accessibilityFindings(page) {
     // The scan takes many frames. It must see one state, and no colour in the middle of a fade.
     window.holdsFrames = true;
     for (const animation of document.getAnimations()) animation.finish();
+    // A target that has scrolled half under a pinned bar is not too small, so the bars return to their own places.
+    const pinned = [...document.querySelectorAll(".page *")].filter((element) => getComputedStyle(element).position === "sticky");
+    for (const { style } of pinned) style.bottom = "auto";
     // The default rules run, and the one for the size of targets. To describe every element that passes would take
     // longer than the scan.
     const { violations } = await window.axe.run(document, { rules: { "target-size": { enabled: true } }, resultTypes: ["violations"] });
+    for (const { style } of pinned) style.bottom = "";
     window.holdsFrames = false;
     return violations;
   });

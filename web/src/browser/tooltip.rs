@@ -100,8 +100,8 @@ fn open(term: &Element) {
         let _ = tooltip.set_attribute(name, value);
     }
     tooltip.set_text_content(Some(&meaning));
-    // Outside an open dialog, the pointer could not reach it.
-    if let Ok(Some(parent)) = term.closest("dialog, body") {
+    // Outside an open dialog, the pointer could not reach it. Outside all landmarks, a screen reader may skip it.
+    if let Ok(Some(parent)) = term.closest("dialog, main, .page > section, .top, body") {
         let _ = parent.append_child(&tooltip);
         let _ = tooltip.show_popover();
         let _ = term.set_attribute(OPEN, "");

@@ -59,7 +59,7 @@ pub fn Modal(
             on:click=click
         >
             <div class="help-box">
-                <header>
+                <header role="none">
                     <h2 id=title_id>{title}</h2>
                     <button class="square" type="button" aria-label=t!("Close") on:click=move |_| open.set(false)>
                         "✕"

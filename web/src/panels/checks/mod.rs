@@ -77,7 +77,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
             aria-label=t!("Safety checks")
             node_ref=list
         >
-            <header>
+            <header role="none">
                 <h2>{t!("Laws of Raft, checked after every event")}</h2>
                 <CloseButton popover="checks-list"/>
             </header>

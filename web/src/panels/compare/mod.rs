@@ -57,7 +57,7 @@ fn Dialog() -> impl IntoView {
             on:click=click
         >
             <div class="help-box">
-                <header>
+                <header role="none">
                     <h2 id="compare-title">"Two branches"</h2>
                     <Steps clock=use_run().view(Refresh::Event, clock_view)/>
                     <div class="compare-moments" role="group" aria-label="When">

@@ -27,7 +27,7 @@ pub(super) fn Branches(view: Memo<TimelineView>) -> impl IntoView {
     let key = |branch: &BranchView| (branch.branch, branch.is_present, branch.name.clone());
     view! {
         <div class="branches" id="branches" lang="en" popover="auto" aria-label="Branches" role="dialog" tabindex="-1" autofocus>
-            <header><h2>"Branches"</h2><CloseButton popover="branches"/></header>
+            <header role="none"><h2>"Branches"</h2><CloseButton popover="branches"/></header>
             <p class="note">"Go back, and do something there. The old future is kept as a branch."</p>
             <ul>
                 <For each=move || view.read().branches.clone() key let:branch><Row view branch/></For>

@@ -47,7 +47,7 @@ pub(super) fn LanguageMenu() -> impl IntoView {
                 <span class="on-phone"><b aria-hidden="true">"···"</b><span class="for-screen-readers">{t!("Menu")}</span></span>
             </button>
             <div class="language-menu" id="language-menu" popover="auto" role="dialog" aria-labelledby="language-menu-title">
-                <header>
+                <header role="none">
                     <h2 id="language-menu-title"><span class="off-phone">{t!("Language")}</span><span class="on-phone">{t!("Menu")}</span></h2>
                     <CloseButton popover="language-menu"/>
                 </header>

@@ -50,7 +50,7 @@ fn Menu() -> impl IntoView {
     view! {
         <button class="tools-open" lang="en" type="button" popovertarget="tools">"Tools"</button>
         <div class="tools" id="tools" lang="en" popover="auto" role="dialog" aria-label="Tools" node_ref=menu on:click=close>
-            <header><h2>"Tools"</h2><CloseButton popover="tools"/></header>
+            <header role="none"><h2>"Tools"</h2><CloseButton popover="tools"/></header>
             <section>
                 <h3>"Run"</h3>
                 {dialog_button("Library, script and files", prefs.scenarios_open)}
