@@ -21,7 +21,7 @@ pub use self::question::UnsentAnswer;
 pub use self::text::paragraphs;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
-use crate::ui::{Glyph, Icon, explained, meanings, sentence};
+use crate::ui::{Glyph, Icon, explained, sentence};
 
 /// The main button. It stays in the page, so it takes the focus from controls that disappear.
 const MAIN_BUTTON: &str = ".lesson-next";
@@ -235,7 +235,6 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
             class="lesson-next primary"
             type=move || if kind.get() == ButtonKind::Answer { "submit" } else { "button" }
             data-waits=move || (kind.get() == ButtonKind::Wait).then_some("")
-            title=move || meanings(&name.read())
             form=question::FORM
             on:click=press
         >
