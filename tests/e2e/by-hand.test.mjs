@@ -306,11 +306,13 @@ pageTest("A lecture survives a reload, Enter goes from message to message, and S
 pageTest("A long value stays within the caption", PROJECTOR, async ({ page }) => {
   const teacher = await afterTimeout(page);
   await page.getByLabel("Ask", { exact: true }).selectOption({ label: "S1" });
+  const stage = await page.locator(".ring").boundingBox();
   await page.getByLabel("Value", { exact: true }).fill("值".repeat(80));
   await teacher.press("Send");
   await says(page, "值值值");
   const [room, words] = await Promise.all([".caption p", ".caption p > span"].map((it) => page.locator(it).boundingBox()));
   assert.ok(words.height <= room.height + 1 && words.width <= room.width);
+  assert.deepEqual(await page.locator(".ring").boundingBox(), stage);
 });
 
 /** Returns the pairs of controls at the foot of the page that lie on each other. Runs in the page. */

@@ -231,6 +231,7 @@ async function copyAllCards() {
 function cutOff(cards) {
   const [page, original] = [document.querySelector(".page"), document.querySelector(".lesson")];
   const shown = page.dataset.panels;
+  const stageHeight = () => document.querySelector(".ring").getBoundingClientRect().height;
   original.style.display = "none";
   const found = cards.flatMap(({ html, panels }) => {
     page.dataset.panels = panels;
@@ -242,7 +243,14 @@ function cutOff(cards) {
     if (status) status.innerHTML = '<p class="lesson-state" data-state="failed">It cannot be done from here any more.</p>';
     const excess = (box) => Math.max(box.scrollHeight - box.clientHeight, box.scrollWidth - box.clientWidth);
     const below = document.documentElement.scrollHeight - innerHeight;
-    const pixels = Math.max(below, excess(copy), ...[...copy.querySelectorAll("header, footer, .lesson-say, .lesson-now")].map(excess));
+    // A card must not take its room from the stage either.
+    const besideCard = stageHeight();
+    const say = copy.querySelector(".lesson-say");
+    const words = [...(say?.childNodes ?? [])];
+    say?.replaceChildren();
+    const takenFromStage = stageHeight() - besideCard;
+    say?.replaceChildren(...words);
+    const pixels = Math.max(below, takenFromStage, excess(copy), ...[...copy.querySelectorAll("header, footer, .lesson-say, .lesson-now")].map(excess));
     copy.remove();
     return pixels > 1 ? [`${copy.querySelector("header").textContent} (${copy.dataset.page}): ${pixels} px`] : [];
   });

@@ -292,7 +292,7 @@ pageTest("An embedded page shows only the chosen panels, and plays at once", AFT
   assert.match(source, /&embed=stage,logs&play$/);
   await openPage(new URL(source).hash);
   await page.reload();
-  await page.locator("main.stage").waitFor();
+  await page.locator(".stage").waitFor();
   await page.locator(".simple-logs").waitFor();
   assert.equal(await page.locator(".side").isVisible(), false);
   assert.equal(await page.locator(".brand").isVisible(), false);

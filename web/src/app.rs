@@ -262,14 +262,19 @@ fn follow_view(run: RunHandle, prefs: Preferences) {
     });
 }
 
-/// Gives each view its own title. A saved file keeps its title in the view in which it opens.
+/// Gives each view its own title. A saved file keeps its title in the view in which it opens, except that
+/// Learn always names the open lesson.
 fn follow_title(run: RunHandle, prefs: Preferences) {
     let first_title = document().title();
     let first_view = prefs.view.get_untracked();
     let is_saved = first_title.ends_with(" · Mini-Raft");
     let title = run.view(Refresh::Event, move |session| {
         let view = prefs.view.get();
-        if is_saved && view == first_view { first_title.clone() } else { page_title(session, view) }
+        if is_saved && view == first_view && view != PageView::Learn {
+            first_title.clone()
+        } else {
+            page_title(session, view)
+        }
     });
     effect(move || document().set_title(&title.read()));
 }

@@ -46,6 +46,7 @@ pub fn start(
         news,
         animation: Animation::avoiding(use_shared().stage_words),
         last_frame_ms: None,
+        run_id: 0,
         event_revision: None,
         text_revision: None,
         text_ms: 0.0,
@@ -146,6 +147,7 @@ struct FrameLoop {
     news: RwSignal<String>,
     animation: Animation,
     last_frame_ms: Option<f64>,
+    run_id: u64,
     /// The session's revision at the last update of [`Refresh::Event`] views.
     event_revision: Option<u64>,
     /// The session's revision at the last update of [`Refresh::Text`] views, and the time of that update.
@@ -285,6 +287,11 @@ impl FrameLoop {
 
     /// Passes the next announcement to screen readers, if one is due.
     fn announce(&mut self, session: &mut PageSession) {
+        if self.run_id != session.run().id() {
+            self.run_id = session.run().id();
+            // The last announcement was about the previous run.
+            self.news.set(String::new());
+        }
         let Some(mut text) = self.speaker.update(session, self.parts, browser::now_ms()) else { return };
         // A screen reader notices only a text that differs from the last.
         if *self.news.read_untracked() == text {

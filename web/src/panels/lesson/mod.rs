@@ -205,6 +205,8 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
             ButtonKind::Answer => {
                 // Nor must a student who has not seen the choices yet.
                 if scroll::reveal_unseen_choices() {
+                    // A screen reader notices no scrolling.
+                    browser::focus_without_scrolling(".lesson-question input");
                     event.prevent_default();
                 }
             }

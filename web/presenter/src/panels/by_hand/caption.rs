@@ -37,14 +37,14 @@ pub(super) fn before_first_move(world: &World, has_moves: bool) -> [String; 2] {
     match world.leading() {
         Some(leader) => [
             tr!(
-                "{leader} leads term {term}. Click a + in the logs to add or copy an entry.",
+                "{leader} leads term {term}. Select a + in the logs to add or copy an entry.",
                 leader = leader.id(),
                 term = leader.current_term()
             ),
             tr!("Or choose “Heartbeat” in its menu, and deliver each message yourself."),
         ],
         None => [
-            tr!("Nothing happens until you say so. Click a server, and make it the leader."),
+            tr!("Nothing happens until you say so. Select a server, and make it the leader."),
             tr!("Or let it time out, and deliver each message yourself."),
         ],
     }
@@ -146,12 +146,12 @@ impl Ended<'_> {
         } else if world.flights().any(Flight::held) {
             match self.made {
                 Made::Deliver(_) => "",
-                _ => t!("Click a message to deliver it, now or later. If it has no ⋯, a menu opens first."),
+                _ => t!("Select a message to deliver it, now or later. If it has no ⋯, a menu opens first."),
             }
         } else if world.leader().is_some() {
             t!("No message waits. To send again, choose “Heartbeat” in the leader's menu.")
         } else {
-            t!("No message waits. Click a server to let its timer run out.")
+            t!("No message waits. Select a server to let its timer run out.")
         }
     }
 

@@ -174,7 +174,7 @@ impl InspectorView {
         let world = analysis.world;
         let in_plain_words = match self.subject {
             Subject::Nothing | Subject::Leader(_) => {
-                let heading = tr!("Click a server to see why it has its role.");
+                let heading = tr!("Select a server to see why it has its role.");
                 return InspectorView { heading, ..InspectorView::default() };
             }
             Subject::Selected(Selection::Link { from, to }) if parts.has(Part::Cuts) => {

@@ -99,7 +99,7 @@ impl Speaker {
 pub fn page_title(session: &PageSession, view: PageView) -> String {
     match (view, session.course.open()) {
         (PageView::Play, _) => t!("Mini-Raft: five Raft nodes in your browser").to_owned(),
-        (PageView::Learn, Some(open)) => format!("{} · {} · Mini-Raft", open.title(), view.label()),
+        (PageView::Learn, Some(open)) => format!("{} · Mini-Raft", open.title()),
         _ => format!("{} · Mini-Raft", view.label()),
     }
 }
