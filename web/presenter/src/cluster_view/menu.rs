@@ -128,7 +128,7 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let any_cut = own.clone().any(|lane| lane.cut);
     let any_whole = own.any(|lane| !lane.cut);
     let item = |name, key, msg, applies| {
-        let why_not = stage.source.forbids(&msg);
+        let why_not = stage.source.why_forbidden(&msg);
         MenuItem::new(name, key, msg, applies, why_not)
     };
     let has_leader = leads || another_leads;

@@ -33,7 +33,7 @@ impl RunSource {
     }
 
     /// Returns why this action is impossible, or an empty text if it is possible.
-    pub fn forbids(self, msg: &ClusterMsg) -> &'static str {
+    pub fn why_forbidden(self, msg: &ClusterMsg) -> &'static str {
         let why_no_faults = match self {
             RunSource::Simulation => return "",
             RunSource::Recording | RunSource::MessageLog => return text::record::READ_ONLY.get(),

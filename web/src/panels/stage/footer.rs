@@ -25,7 +25,7 @@ pub fn Footer() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let rules_open = use_preferences().rules_open;
     // A recording or a real cluster does not allow every action. `forbids` returns the reason, or an empty text.
-    let is_impossible = move |msg: &ClusterMsg| !stage.read().source.forbids(msg).is_empty();
+    let is_impossible = move |msg: &ClusterMsg| !stage.read().source.why_forbidden(msg).is_empty();
     let shared = use_shared();
     let is_simple = move || !shared.shows(Part::Laboratory);
     let has_no_cuts = Memo::new(move |_| !stage.read().lanes.iter().any(|lane| lane.cut));

@@ -75,7 +75,7 @@ pub fn Stage() -> impl IntoView {
     let waiting = run.view(Refresh::Event, waiting_links);
     let open = OpenMenu::default();
     effect(move || {
-        if draws.get() && !stage.read().source.forbids(&ClusterMsg::Partition(Vec::new())).is_empty() {
+        if draws.get() && !stage.read().source.why_forbidden(&ClusterMsg::Partition(Vec::new())).is_empty() {
             draws.set(false);
         }
     });

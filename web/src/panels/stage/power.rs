@@ -62,7 +62,7 @@ fn Power(stage: Signal<StageView>, view: Signal<NodeView>, node: u32) -> impl In
             class="power"
             class:highlighted=move || shared.highlights(Part::Power)
             type="button"
-            hidden=move || !shared.shows(Part::Power) || !stage.read().source.forbids(&msg()).is_empty()
+            hidden=move || !shared.shows(Part::Power) || !stage.read().source.why_forbidden(&msg()).is_empty()
             data-off=move || is_off.get().to_string()
             aria-label=name
             title=name

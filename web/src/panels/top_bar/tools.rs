@@ -40,7 +40,7 @@ fn Menu() -> impl IntoView {
         let sent = msg.clone();
         let title = format!("{title}.\n{}", meanings(name).unwrap_or_default());
         let hidden =
-            move || !shared.stage.read().source.forbids(&msg).is_empty() || !shared.shows(Part::WhatIf);
+            move || !shared.stage.read().source.why_forbidden(&msg).is_empty() || !shared.shows(Part::WhatIf);
         view! {
             <button type="button" title=title hidden=hidden on:click=move |_| dispatcher.send(sent.clone())>
                 {name}

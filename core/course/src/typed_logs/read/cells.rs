@@ -46,7 +46,7 @@ impl Delimiter {
                     _ => {}
                 }
             }
-            if token.is_sign("\"") {
+            if token.is_any_sign_of("\"") {
                 // A quotation can only open at the start of a cell.
                 is_quoted = !is_quoted && at == cell_start;
             }
@@ -108,7 +108,8 @@ impl Column {
         if has_data_after_title(head) {
             return None;
         }
-        let title = head.split(|token| token.is_sign("(")).find(|part| !part.is_empty()).unwrap_or_default();
+        let title =
+            head.split(|token| token.is_any_sign_of("(")).find(|part| !part.is_empty()).unwrap_or_default();
         let title: Vec<&Kind> =
             title.iter().map(|token| &token.kind).filter(|kind| !matches!(kind, Kind::Sign(_))).collect();
         match title[..] {
@@ -174,11 +175,11 @@ impl Column {
 
 /// In a head, only a remark in parentheses and a colon may follow the title. `S1: 1 2` and `S1 (1, 2)` are data.
 fn has_data_after_title(cell: &[Token]) -> bool {
-    let title_length = cell.iter().position(|token| token.is_sign("(:=")).unwrap_or(cell.len());
+    let title_length = cell.iter().position(|token| token.is_any_sign_of("(:=")).unwrap_or(cell.len());
     let rest = &cell[title_length..];
     let after_remark = &rest[group_length(rest).unwrap_or(0)..];
     let number_follows = title_length > 0 && rest.get(1).is_some_and(|token| token.kind.value().is_some());
-    number_follows || after_remark.iter().any(|token| !token.is_sign(":="))
+    number_follows || after_remark.iter().any(|token| !token.is_any_sign_of(":="))
 }
 
 /// Returns whether a title has one of the keywords, and no other word that matters.

@@ -98,7 +98,7 @@ fn without_remark(command: &[Token]) -> &[Token] {
     for (at, token) in command.iter().enumerate() {
         // In `flag=true` and in a first `new=1`, the word is a value or a key.
         let neighbour = if at == 0 { command.get(1) } else { command.get(at - 1) };
-        let is_operand = neighbour.is_some_and(|sign| sign.is_sign("=←"));
+        let is_operand = neighbour.is_some_and(|sign| sign.is_any_sign_of("=←"));
         if token.kind.is_any(REMARKS) && !is_operand {
             return &command[..at];
         }

@@ -41,7 +41,7 @@ pub(super) fn with_entries(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
             found.push(joined(kind, &rest[..length]));
             at += length;
         } else if is_assignment(rest)
-            && let Some(last) = found.last().filter(|last| !last.is_sign("("))
+            && let Some(last) = found.last().filter(|last| !last.is_any_sign_of("("))
         {
             // In `1 x=3`, the command belongs to the token before it.
             notes.skip_command(last, &rest[..ASSIGNMENT_LENGTH]);
@@ -75,7 +75,8 @@ fn letter_as_command(entry: &[Token], notes: &mut Notes) -> Option<Fields> {
     let [_open, term, comma, command @ .., _close] = entry else { return None };
     let [letter, sign, _value] = command else { return None };
     let term = term.kind.value()?;
-    let is_ambiguous = comma.is_sign(",") && letter.kind.is_any(&["t", "i"]) && sign.is_sign("=");
+    let is_ambiguous =
+        comma.is_any_sign_of(",") && letter.kind.is_any(&["t", "i"]) && sign.is_any_sign_of("=");
     if is_ambiguous && notes.choose(Choice::LetterIsCommand, true) {
         Some(Fields { term: Some(term), command: command.to_vec(), ..Fields::default() })
     } else {
@@ -112,7 +113,7 @@ impl Fields {
                 length = used;
             } else if !has_all_numbers && let Some(number) = first.kind.value() {
                 fields.numbers.push(number);
-            } else if first.kind.is_word() || (first.is_sign("<") && rest.get(1)?.kind.is_word()) {
+            } else if first.kind.is_word() || (first.is_any_sign_of("<") && rest.get(1)?.kind.is_word()) {
                 length = command_length(rest);
                 fields.command.extend_from_slice(&rest[..length]);
                 has_all_numbers = !fields.numbers.is_empty();
@@ -136,8 +137,8 @@ impl Fields {
 
 /// A dash or a dot separates fields only if it has no space around it, as in `1-2`.
 fn begins_with_separator(tokens: &[Token]) -> bool {
-    tokens[0].is_sign(",:;|/@")
-        || (tokens[0].is_sign("-.") && is_attached(tokens, 0) && is_attached(tokens, 1))
+    tokens[0].is_any_sign_of(",:;|/@")
+        || (tokens[0].is_any_sign_of("-.") && is_attached(tokens, 0) && is_attached(tokens, 1))
 }
 
 #[derive(PartialEq)]
@@ -160,7 +161,7 @@ fn keyed(tokens: &[Token]) -> Option<(Key, u64, usize)> {
         _ => return None,
     };
     // A `:` or a `=` may stand between the key and its number.
-    let number_at = if tokens.get(1)?.is_sign(":=") { 2 } else { 1 };
+    let number_at = if tokens.get(1)?.is_any_sign_of(":=") { 2 } else { 1 };
     let number = tokens.get(number_at)?.kind.value()?;
     Some((key, number, number_at + 1))
 }
@@ -173,9 +174,11 @@ fn command_length(tokens: &[Token]) -> usize {
         let before = &tokens[at - 1];
         // The 3 in `x=3` is an operand. The 2 in `x=3 2`, `put(x) 2` or `noop 2:y` is not.
         let is_operand = !before.kind.is_number()
-            && !before.is_sign(">)")
-            && !tokens.get(at + 1).is_some_and(|next| next.is_sign(":("));
-        if token.is_sign(",|;@") || keyed(&tokens[at..]).is_some() || (token.kind.is_number() && !is_operand)
+            && !before.is_any_sign_of(">)")
+            && !tokens.get(at + 1).is_some_and(|next| next.is_any_sign_of(":("));
+        if token.is_any_sign_of(",|;@")
+            || keyed(&tokens[at..]).is_some()
+            || (token.kind.is_number() && !is_operand)
         {
             break;
         }
@@ -201,10 +204,11 @@ fn bracketed(before: &[Token], neighbour: &[Token], rest: &[Token]) -> Option<(F
     }
 
     let last = last_except_commas(before);
-    let begins_list = last.is_some_and(|token| token.is_sign("[{"));
+    let begins_list = last.is_some_and(|token| token.is_any_sign_of("[{"));
     // Whether `(1, 2)` is one entry or two is decided later, for the whole text.
     if fields.command.is_empty() && fields.numbers.len() == 2 {
-        let may_be_list = (open == '[' || !begins_list) && !inner.iter().any(|token| token.is_sign(":/@."));
+        let may_be_list =
+            (open == '[' || !begins_list) && !inner.iter().any(|token| token.is_any_sign_of(":/@."));
         fields.list_sign = may_be_list.then_some(open);
         return Some((fields, end));
     }
@@ -213,7 +217,7 @@ fn bracketed(before: &[Token], neighbour: &[Token], rest: &[Token]) -> Option<(F
         .iter()
         .any(|token| token.kind.is_in(&[words::LOG, words::LEADER, words::FOLLOWER, words::DOWN]));
     let is_remark =
-        open == '(' && fields.term.is_none() && !inner.iter().any(|token| token.is_sign(",:;|=←"));
+        open == '(' && fields.term.is_none() && !inner.iter().any(|token| token.is_any_sign_of(",:;|=←"));
     // `[1, 1, null]` is a log that fills a row.
     let is_padded_log =
         open == '[' && fields.command.first().is_some_and(|word| word.kind.is_any(words::EMPTY));
@@ -228,8 +232,8 @@ fn bracketed(before: &[Token], neighbour: &[Token], rest: &[Token]) -> Option<(F
         // `(term 3)` is the current term, unless more of its kind follow. A lone `[term 3]` or `(term 3, x=1)` is
         // an entry.
         let next_group = &after[..group_length(after).unwrap_or(0)];
-        let stands_alone =
-            next_group.is_empty() && !last.is_some_and(|token| token.kind.is_number() || token.is_sign(")"));
+        let stands_alone = next_group.is_empty()
+            && !last.is_some_and(|token| token.kind.is_number() || token.is_any_sign_of(")"));
         has_term_key(next_group) || (stands_alone && (open != '(' || !fields.command.is_empty()))
     } else {
         true
@@ -238,7 +242,7 @@ fn bracketed(before: &[Token], neighbour: &[Token], rest: &[Token]) -> Option<(F
 }
 
 fn last_except_commas(tokens: &[Token]) -> Option<&Token> {
-    tokens.iter().rfind(|token| !token.is_sign(","))
+    tokens.iter().rfind(|token| !token.is_any_sign_of(","))
 }
 
 fn has_term_key(tokens: &[Token]) -> bool {
@@ -249,10 +253,11 @@ fn has_term_key(tokens: &[Token]) -> bool {
 fn is_beside_log(before: &[Token], after: &[Token]) -> bool {
     let follows_name = matches!(before, [.., noun, _] if noun.kind.is_in(&[words::SERVER, words::FOLLOWER]));
     let follows_log = !follows_name
-        && last_except_commas(before).is_some_and(|last| last.kind.value().is_some() || last.is_sign("]"));
-    let precedes_log = after
-        .first()
-        .is_some_and(|next| next.is_sign(":=") || next.kind.is_number() || next.kind.is_any(words::LOG));
+        && last_except_commas(before)
+            .is_some_and(|last| last.kind.value().is_some() || last.is_any_sign_of("]"));
+    let precedes_log = after.first().is_some_and(|next| {
+        next.is_any_sign_of(":=") || next.kind.is_number() || next.kind.is_any(words::LOG)
+    });
     follows_log || precedes_log
 }
 
@@ -289,7 +294,7 @@ fn unbracketed(before: &[Token], rest: &[Token], notes: &mut Notes) -> Option<(F
         }
         // `1:x=3`
         ':' if operand.kind.is_unknown_word() && !is_atom(rest, 2) => {
-            let length = (3..).find(|&at| !is_attached(rest, at) || rest[at].is_sign(",;|]})"))?;
+            let length = (3..).find(|&at| !is_attached(rest, at) || rest[at].is_any_sign_of(",;|]})"))?;
             return Some((Fields::read(&rest[..length])?, length));
         }
         // `1/2`. A slash may also separate logs, but only one log can follow a name.
@@ -313,7 +318,7 @@ fn belongs_to_previous(before: &[Token], rest: &[Token]) -> bool {
     match before {
         [.., noun] if noun.kind.is_in(&[words::SERVER, words::TERM]) => true,
         [.., other, sign] if is_attached(rest, 0) => {
-            sign.is_sign("-.") || (sign.is_sign(",/:") && other.kind.value().is_some())
+            sign.is_any_sign_of("-.") || (sign.is_any_sign_of(",/:") && other.kind.value().is_some())
         }
         _ => false,
     }
@@ -321,8 +326,9 @@ fn belongs_to_previous(before: &[Token], rest: &[Token]) -> bool {
 
 /// Returns whether a line seems to begin with a name such as `S1` or `(a)`, perhaps after a bullet or a border.
 fn begins_with_name(line: &[Token]) -> bool {
-    let Some(first) = line.iter().find(|token| !token.is_sign("-*|")) else { return false };
-    first.is_sign("(") || (first.kind.is_word() && !first.kind.is_in(&[words::EMPTY, &["logs", "followers"]]))
+    let Some(first) = line.iter().find(|token| !token.is_any_sign_of("-*|")) else { return false };
+    first.is_any_sign_of("(")
+        || (first.kind.is_word() && !first.kind.is_in(&[words::EMPTY, &["logs", "followers"]]))
 }
 
 /// Returns whether the token at this position is like `2`, `T2` or `i2`.
@@ -333,7 +339,7 @@ fn is_atom(tokens: &[Token], at: usize) -> bool {
 /// Returns whether the tokens begin with a command as in the paper. `a=1` may be a server and its log.
 fn is_assignment(tokens: &[Token]) -> bool {
     matches!(tokens, [key, sign, value, ..]
-        if key.kind.is_any(&["x", "y", "z"]) && sign.is_sign("=←") && value.kind.is_number())
+        if key.kind.is_any(&["x", "y", "z"]) && sign.is_any_sign_of("=←") && value.kind.is_number())
 }
 
 /// Returns whether there is a token at this position, with no space before it.

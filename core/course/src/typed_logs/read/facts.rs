@@ -66,7 +66,7 @@ impl<'t> Facts<'t> {
                 }
                 Kind::Open | Kind::Close => {}
                 Kind::Label(_) if !facts.has_log() => {}
-                Kind::Sign(_) if token.is_sign(words::MARKS) && !is_product(&tokens[at..]) => {
+                Kind::Sign(_) if token.is_any_sign_of(words::MARKS) && !is_product(&tokens[at..]) => {
                     facts.skipped.push(token.clone());
                 }
                 kind if kind.is_any(&["and"]) => {}
@@ -116,7 +116,7 @@ impl<'t> Facts<'t> {
     ) -> Result<(), ReadError> {
         let may_be_entry = match &unknown.kind {
             Kind::Word(word) => word.starts_with(char::is_numeric) || (phrase.len() == 1 && word.len() == 1),
-            _ => unknown.is_sign("…?×^+~-"),
+            _ => unknown.is_any_sign_of("…?×^+~-"),
         };
         let is_unit = unknown.kind.is_word() && self.is_unit_of_number(before, phrase);
         let is_field = phrase.iter().any(|token| token.kind.is_label() || token.kind.is_any(words::NUMBERED));
@@ -200,7 +200,7 @@ fn introduces_log(tokens: &[Token]) -> bool {
 
 /// Tells the star in `1*3` and `1 * 3` from the one in `1* 3`.
 fn is_product(tokens: &[Token]) -> bool {
-    matches!(tokens, [star, factor, ..] if star.is_sign("*") && factor.kind.is_number() && star.gap == factor.gap)
+    matches!(tokens, [star, factor, ..] if star.is_any_sign_of("*") && factor.kind.is_number() && star.gap == factor.gap)
 }
 
 /// Returns the number of tokens of the first phrase, such as `is down` or `term: 3`.
@@ -246,7 +246,7 @@ fn expects_number(before: &[Token]) -> bool {
 /// The value of a key is a negative number, a group in brackets, or one token.
 fn value_length(tokens: &[Token]) -> usize {
     match tokens {
-        [minus, _, ..] if minus.is_sign("-") => 2,
+        [minus, _, ..] if minus.is_any_sign_of("-") => 2,
         _ => group_length(tokens).unwrap_or(1),
     }
 }

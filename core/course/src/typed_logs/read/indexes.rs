@@ -86,7 +86,7 @@ fn skip_unused(line: &[Token], notes: &mut Notes) {
     for token in line {
         let is_extra =
             matches!(token.kind, Kind::Sign(_) | Kind::Entry { .. } | Kind::Pair { .. } | Kind::Size(_));
-        if is_extra && !token.is_sign("←") {
+        if is_extra && !token.is_any_sign_of("←") {
             notes.skipped.push(token.clone());
         }
     }

@@ -147,7 +147,7 @@ fn tokenize(text: &str) -> Vec<Vec<Token>> {
         name_indexes(&mut lines[rule - 1]);
     }
     // Spreadsheets write an empty row as its delimiters.
-    lines.retain(|line| !without_margin(line).iter().all(|token| token.is_sign(",;\t|\"")));
+    lines.retain(|line| !without_margin(line).iter().all(|token| token.is_any_sign_of(",;\t|\"")));
     lines
 }
 
@@ -239,9 +239,9 @@ fn bracket_height(lines: &[Vec<Token>]) -> usize {
     let mut depth = 0;
     for (height, line) in (1..).zip(lines) {
         for token in line {
-            if token.is_sign("[{") {
+            if token.is_any_sign_of("[{") {
                 depth += 1;
-            } else if token.is_sign("]}") {
+            } else if token.is_any_sign_of("]}") {
                 depth -= 1;
             }
         }
@@ -255,16 +255,16 @@ fn bracket_height(lines: &[Vec<Token>]) -> usize {
 /// Returns whether a line is the rule below a header. Below `| 1 | 1 |`, the line `| - | - |` is an empty log.
 fn is_rule(above: &[Token], line: &[Token]) -> bool {
     let is_below_log = above.iter().take(2).any(|token| token.kind.is_number());
-    line.iter().all(|token| token.is_sign("|-:"))
+    line.iter().all(|token| token.is_any_sign_of("|-:"))
         && (!is_below_log || line.iter().skip(1).all(|token| token.gap == Gap::None))
 }
 
 /// Turns `| 1 | 2 |` into `index 1 2`.
 fn name_indexes(header: &mut Vec<Token>) {
     let begins_with_number = header.iter().take(2).any(|token| token.kind.is_number());
-    let cells = header.iter().filter(|token| !token.is_sign("|"));
+    let cells = header.iter().filter(|token| !token.is_any_sign_of("|"));
     if begins_with_number && (1..).zip(cells).all(|(index, cell)| cell.kind.value() == Some(index)) {
-        header.retain(|token| !token.is_sign("|"));
+        header.retain(|token| !token.is_any_sign_of("|"));
         header.insert(0, header[0].with(Kind::Word("index".to_owned())));
     }
 }

@@ -26,7 +26,7 @@ pub(super) fn without_comments(lines: &[Vec<Token>], notes: &mut Notes) -> Vec<V
 }
 
 fn has_comment_mark(line: &[Token]) -> bool {
-    line[0].is_sign("#%") && without_margin(line).len() < line.len()
+    line[0].is_any_sign_of("#%") && without_margin(line).len() < line.len()
 }
 
 /// Returns whether a line begins like `S1 1`, `S1: 1` or `S1: [1`.
@@ -37,9 +37,9 @@ fn is_named_log(line: &[Token]) -> bool {
 
 /// Returns a line without the mark of a heading, quotation or list before it.
 pub(super) fn without_margin(line: &[Token]) -> &[Token] {
-    let marks = line.iter().take_while(|token| token.is_sign("#>*•◦▪●+%")).count();
+    let marks = line.iter().take_while(|token| token.is_any_sign_of("#>*•◦▪●+%")).count();
     // `#` may also be the head of a column.
-    if line.get(marks).is_some_and(|next| next.is_sign(",;\t")) { line } else { &line[marks..] }
+    if line.get(marks).is_some_and(|next| next.is_any_sign_of(",;\t")) { line } else { &line[marks..] }
 }
 
 /// Returns the entries, words and meaningful signs of a line or a cell.
@@ -96,7 +96,7 @@ fn interpret_signs(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
 
 /// Returns what is inside the parentheses with which the tokens begin, if they do.
 fn within_parentheses(tokens: &[Token]) -> Option<&[Token]> {
-    if !tokens[0].is_sign("(") {
+    if !tokens[0].is_any_sign_of("(") {
         return None;
     }
     let length = group_length(tokens)?;
@@ -106,10 +106,10 @@ fn within_parentheses(tokens: &[Token]) -> Option<&[Token]> {
 /// Returns the tokens without quotation marks and tabs.
 pub(super) fn unquoted(tokens: &[Token]) -> Vec<Token> {
     let mut found = Vec::new();
-    for (at, token) in tokens.iter().enumerate().filter(|(_, token)| !token.is_sign("\"\t")) {
+    for (at, token) in tokens.iter().enumerate().filter(|(_, token)| !token.is_any_sign_of("\"\t")) {
         // The space before an opening quotation mark is now before the token.
         let gap = match tokens[..at].last() {
-            Some(quote) if quote.is_sign("\"") && token.gap == Gap::None => quote.gap,
+            Some(quote) if quote.is_any_sign_of("\"") && token.gap == Gap::None => quote.gap,
             _ => token.gap,
         };
         found.push(Token { gap, ..token.clone() });
@@ -120,10 +120,11 @@ pub(super) fn unquoted(tokens: &[Token]) -> Vec<Token> {
 /// Returns the phrases of a remark that are understood as a whole, such as `leader` or `term 3`, and skips the others.
 pub(super) fn remark(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
     let mut found = Vec::new();
-    for phrase in tokens.split(|token| token.is_sign(",;()")) {
-        let mut said: Vec<Token> = phrase.iter().filter(|token| !token.is_sign(".!")).cloned().collect();
+    for phrase in tokens.split(|token| token.is_any_sign_of(",;()")) {
+        let mut said: Vec<Token> =
+            phrase.iter().filter(|token| !token.is_any_sign_of(".!")).cloned().collect();
         for token in &mut said {
-            if token.is_sign(":=") {
+            if token.is_any_sign_of(":=") {
                 token.kind = Kind::Label('=');
             }
         }
@@ -156,7 +157,7 @@ fn comment_start(line: &[Token]) -> usize {
 ///
 /// The same signs have other uses, as in `Node #1`, `x←3`, `S1 - down` and `1 → 2`. `before` is not empty.
 fn begins_comment(before: &[Token], sign: &Token, after: &[Token]) -> bool {
-    if !sign.is_sign("←#%→-") {
+    if !sign.is_any_sign_of("←#%→-") {
         return false;
     }
     let Some(next) = after.first() else { return false };
@@ -166,10 +167,10 @@ fn begins_comment(before: &[Token], sign: &Token, after: &[Token]) -> bool {
     }
     let last = &before[before.len() - 1];
     let follows_name = matches!(before, [.., noun, _] if noun.kind.is_any(words::SERVER));
-    let follows_log =
-        !follows_name && (last.kind.is_number() || last.is_sign(")]}>") || last.kind.is_any(words::EMPTY));
+    let follows_log = !follows_name
+        && (last.kind.is_number() || last.is_any_sign_of(")]}>") || last.kind.is_any(words::EMPTY));
     let follows_space = sign.gap != Gap::None;
-    if sign.is_sign("→-") {
+    if sign.is_any_sign_of("→-") {
         let prose_follows = if next.kind.is_word() {
             next.gap != Gap::None
         } else {
@@ -186,8 +187,8 @@ fn begins_comment(before: &[Token], sign: &Token, after: &[Token]) -> bool {
 
 /// Returns whether parentheses hold a log, as in `(1, 1, 2)` and `Node(log=[1])`.
 fn is_list(inner: &[Token]) -> bool {
-    inner.iter().all(|token| token.kind.is_number() || token.is_sign(",_-"))
-        || inner.windows(2).any(|pair| pair[0].kind.is_any(words::LOG) && pair[1].is_sign(":="))
+    inner.iter().all(|token| token.kind.is_number() || token.is_any_sign_of(",_-"))
+        || inner.windows(2).any(|pair| pair[0].kind.is_any(words::LOG) && pair[1].is_any_sign_of(":="))
 }
 
 /// Returns what the first token of `rest` means. `None` if it only separates others.
@@ -203,7 +204,7 @@ fn meaning_of_sign(before: &[Token], rest: &[Token]) -> Option<Kind> {
         && before.last().is_some_and(|last| {
             last.end == token.column && !matches!(last.kind, Kind::Open | Kind::Label(':') | Kind::Stop(_))
         });
-    let touches_next = next.is_some_and(|next| next.gap == Gap::None && !next.is_sign(",|]/;"));
+    let touches_next = next.is_some_and(|next| next.gap == Gap::None && !next.is_any_sign_of(",|]/;"));
     let ends_word =
         token.gap == Gap::None && sign != '-' && !matches!(last, Some(Kind::Label(':') | Kind::Open));
     let stands_alone = !touches_last && !touches_next && !ends_word;

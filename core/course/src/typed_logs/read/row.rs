@@ -34,7 +34,7 @@ pub(super) fn line_without_header(line: &[Token], notes: &mut Notes) -> Result<V
 /// (`1,1,,2`).
 fn is_row_of_log(sign: char, first: &[Token], rest: &[Vec<Token>]) -> bool {
     let Some(second) = rest.first() else { return false };
-    let has_data = is_blank(second) || count_numbers(second) > 0 || second[0].is_sign("{");
+    let has_data = is_blank(second) || count_numbers(second) > 0 || second[0].is_any_sign_of("{");
     // A line without numbers is a title, except for a name with blank cells between bars. After a name such as `S1`,
     // only a lone comma makes it one.
     let is_title = if Column::of(first) == Some(Column::Server) {
@@ -114,7 +114,7 @@ pub(super) fn log_in_cell(cell: &[Token], notes: &mut Notes) -> Vec<Token> {
         cell.iter().any(|token| Column::of(std::slice::from_ref(token)) == Some(Column::Server));
     if !names_server {
         for token in &mut cell {
-            if token.is_sign("/") && token.gap == Gap::None {
+            if token.is_any_sign_of("/") && token.gap == Gap::None {
                 token.kind = Kind::Sign('@');
             }
         }
@@ -124,7 +124,8 @@ pub(super) fn log_in_cell(cell: &[Token], notes: &mut Notes) -> Vec<Token> {
 
 /// Reads a cell below an index. It may have a suffix: a mark as in `2*`, or parentheses as in `2 (x=3)`.
 pub(super) fn entry(cell: &[Token], notes: &mut Notes) -> Result<Token, ReadError> {
-    let suffix_start = (1..cell.len()).find(|&at| cell[at].is_sign("(") || cell[at].is_sign(words::MARKS));
+    let suffix_start =
+        (1..cell.len()).find(|&at| cell[at].is_any_sign_of("(") || cell[at].is_any_sign_of(words::MARKS));
     let (body, suffix) = cell.split_at(suffix_start.unwrap_or(cell.len()));
     // In `x=3 (T2)`, the suffix is the term, and the body is the command.
     if let [_, term @ Token { kind: Kind::Entry { .. }, .. }, _] = suffix {
@@ -133,7 +134,7 @@ pub(super) fn entry(cell: &[Token], notes: &mut Notes) -> Result<Token, ReadErro
         return Ok(term.clone());
     }
     notes.skip(suffix);
-    if suffix.iter().any(|token| token.is_sign("=←")) {
+    if suffix.iter().any(|token| token.is_any_sign_of("=←")) {
         notes.commands.note(&cell[0], suffix);
     }
     entry_in_cell(body, notes)
@@ -142,6 +143,6 @@ pub(super) fn entry(cell: &[Token], notes: &mut Notes) -> Result<Token, ReadErro
 
 pub(super) fn is_blank(cell: &[Token]) -> bool {
     let text: String = cell.iter().map(Token::text).collect();
-    cell.iter().all(|token| token.is_sign("-_."))
+    cell.iter().all(|token| token.is_any_sign_of("-_."))
         || Kind::Word(text).is_in(&[words::EMPTY, &["n/a", "na", "nan", "(empty)"]])
 }

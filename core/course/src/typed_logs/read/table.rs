@@ -243,7 +243,7 @@ impl Table {
                     return Err(cell[0].error("this column has no head. Write its index above it"));
                 }
                 Column::States | Column::Untitled => {
-                    let without_arrow = if cell[0].is_sign("←") { &cell[1..] } else { cell };
+                    let without_arrow = if cell[0].is_any_sign_of("←") { &cell[1..] } else { cell };
                     state.extend(remark(without_arrow, notes));
                 }
                 _ => notes.skip(cell),
@@ -300,7 +300,7 @@ fn split_header(delimiter: Delimiter, lines: &[Vec<Token>]) -> Option<Row> {
     }
     if let Delimiter::Spaces(_) = delimiter {
         let signs_of_data = if line[0].kind.is_any(words::INDEX) { "|" } else { "|:=" };
-        if line.iter().any(|token| token.is_sign(signs_of_data)) {
+        if line.iter().any(|token| token.is_any_sign_of(signs_of_data)) {
             return None;
         }
         // An indented header has no head for the first column.
@@ -360,7 +360,7 @@ fn skip_unused_in_head(head: &[Token], column: Column, notes: &mut Notes) {
     }
     for token in head {
         let is_used = match &token.kind {
-            Kind::Sign(_) => token.is_sign("#?:/\\()[]"),
+            Kind::Sign(_) => token.is_any_sign_of("#?:/\\()[]"),
             kind => kind.is_number() || head.len() == 1 || words::is_known(kind) || kind.is_any(words::INDEX),
         };
         if !is_used {

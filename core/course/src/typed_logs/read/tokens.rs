@@ -31,7 +31,7 @@ pub(super) enum Gap {
 
 impl Token {
     /// Returns whether this is a [`Kind::Sign`] with any one of these characters.
-    pub(super) fn is_sign(&self, signs: &str) -> bool {
+    pub(super) fn is_any_sign_of(&self, signs: &str) -> bool {
         matches!(self.kind, Kind::Sign(sign) if signs.contains(sign))
     }
 
