@@ -91,7 +91,8 @@ pageTest("The page does not scroll when a pressed button disappears", LOW_PHONE,
   await page.locator('[data-link="node-1:node-2"]').dispatchEvent("click");
   const heal = page.getByRole("button", { name: "Heal all" });
   await eventually(page, "a link is cut", () => document.querySelector("[data-link][data-cut='true']"));
-  await heal.evaluate((button) => button.scrollIntoView({ block: "start" }));
+  // Healing shortens the page, which would move a window that is near its end.
+  await heal.evaluate((button) => button.scrollIntoView({ block: "center" }));
   const before = await page.evaluate(() => scrollY);
   assert.ok(before > 100);
   await heal.dispatchEvent("click");
