@@ -116,7 +116,7 @@ fn the_pages_of_lessons_0_to_5_describe_the_run() {
     let world = world_at(4, "node-1 was early enough");
     assert_eq!([0, 2, 3].map(|id| node(&world, id).voted_for() == Some(NodeId(1))), [true, true, false]);
 
-    let world = world_at(5, "it guesses entry 4");
+    let world = world_at(5, "guesses entry 4");
     assert_eq!([0, 2].map(|id| last(&world, id)), [EntryId::new(1, 3), EntryId::new(3, 4)]);
     let world = world_at(5, "The logs agreed up to entry 2");
     assert_eq!(last(&world, 0), last(&world, 2));
