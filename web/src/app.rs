@@ -36,6 +36,7 @@ use crate::panels::share::Share;
 use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
 use crate::panels::simple_sidebar::SimpleSidebar;
+use crate::panels::speech::Speech;
 use crate::panels::stage::{Footer, Stage};
 use crate::panels::state_machines::RequestForm;
 use crate::panels::timeline::Timeline;
@@ -176,7 +177,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             <SignIn/>
             <TypedLogs/>
             <Handout/>
-            <p class="for-screen-readers" aria-live="polite" aria-atomic="true">{news}</p>
+            <Speech text=news/>
         </div>
     }
 }

@@ -47,6 +47,7 @@ pub mod sidebar;
 pub mod sign_in;
 pub mod simple_sidebar;
 pub mod source;
+pub mod speech;
 pub mod stage;
 pub mod state_machines;
 pub mod timeline;
