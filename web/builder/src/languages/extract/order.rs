@@ -33,7 +33,7 @@ pub(super) const FIRST_SOURCES: &str = "
     index.html course/src/glossary cluster_view/nodes graphics/node_state panels/experiment/ panels/simple_sidebar/
     panels/state_machines/ panels/logs/ panels/playback/ panels/course/start ui/entry cluster_view/menu text/labels
     text/statement text/tally text/mod lessons/00 lessons/01 lessons/02 lessons/03 lessons/04 panels/lesson/
-    panels/settings/ ui/save_reminder panels/stage/ web/src/panels/what_if/ text/condition";
+    panels/settings/ panels/stage/ web/src/panels/what_if/ text/condition";
 
 pub(super) const STOP_NOTE: &str = "YOU MAY STOP HERE. The messages above are most of Play and of the first five lessons. A part is welcome.";
 
