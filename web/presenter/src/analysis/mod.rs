@@ -10,6 +10,7 @@
 #[cfg(test)]
 mod agreement_tests;
 pub(crate) mod announcements;
+pub mod applied;
 pub mod campaign;
 pub mod checked;
 pub(crate) mod client_session;

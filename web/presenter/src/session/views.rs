@@ -24,6 +24,12 @@ impl PageSession {
         }
     }
 
+    /// Whether the page follows the writes to all keys. Lessons and answers choose their own pictures, and a message
+    /// log proves no data.
+    pub(crate) fn follows_data(&self) -> bool {
+        self.view() != PageView::Learn && self.message_log().is_none()
+    }
+
     /// Whether the run is the one with which Play opens.
     pub fn shows_play_scenario(&self) -> bool {
         play_scenario::is(&self.run().scenario)

@@ -1,4 +1,5 @@
 //! The state machines of all nodes side by side, and the form for client requests.
 
 pub mod form;
+pub mod light;
 pub mod view;

@@ -1,0 +1,13 @@
+//! The light on the entries that a server has just applied.
+
+use std::ops::Range;
+
+use crate::session::PageSession;
+
+/// Returns the indexes of the entries that are lit in each log, in the order of the servers.
+pub fn lit_entries(session: &PageSession) -> Vec<Range<u64>> {
+    if !session.follows_data() {
+        return Vec::new();
+    }
+    session.analysis().just_applied().into_iter().map(|applied| applied.indexes).collect()
+}
