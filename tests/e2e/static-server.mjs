@@ -1,4 +1,4 @@
-// Serves the built page as a simple static server does: under a path, read-only, and without rewriting addresses.
+// Serves the built page as a simple static server does: under a path, and read-only.
 
 import { createServer } from "node:http";
 import { readFile } from "node:fs/promises";
@@ -24,12 +24,14 @@ const TYPES = {
  * Serves `folder` under `path`, on a free local port. All other paths are not found, as on a shared host.
  * It sends no cache headers, unless `lasting` lets browsers keep files with a hash in their name for ever. With `gzip`, it
  * compresses every file. `charset` is the encoding that it declares for texts. It never answers a request that ends with `withholds`.
+ * Without `folderIndex`, the address of a folder is not found, as in an S3 bucket. With `cleanUrls`, it redirects `x.html` to
+ * `x`, and `index.html` to its folder, as Cloudflare Pages does.
  *
  * Returns `{ url, requests, fail, stall, answerOnce, close }`. `requests` lists the paths of all GET requests. After a call of `stall`,
  * the server no longer answers requests; after `fail(status)`, it answers all with that status.
  * After `answerOnce(name, body, ending)`, the next request for that file gets this body, as a file with that ending.
  */
-export async function serveSite({ folder = DIST, path = "/some/path/", gzip = false, lasting = false, charset = "utf-8", withholds } = {}) {
+export async function serveSite({ folder = DIST, path = "/some/path/", gzip = false, lasting = false, charset = "utf-8", withholds, folderIndex = true, cleanUrls = false } = {}) {
   let isStalled = false;
   let failure;
   const requests = [];
@@ -38,9 +40,16 @@ export async function serveSite({ folder = DIST, path = "/some/path/", gzip = fa
   const server = createServer(async (request, response) => {
     if (isStalled || (withholds && request.url.endsWith(withholds))) return;
     if (failure) return void response.writeHead(failure).end("out of order");
-    const { pathname } = new URL(request.url, "http://localhost");
+    const { pathname, search } = new URL(request.url, "http://localhost");
     if (request.method === "GET") requests.push(pathname);
-    const file = fileFor(folder, path, decodeURIComponent(pathname));
+    if (cleanUrls && pathname.endsWith(".html")) {
+      const location = pathname.replace(/\/index\.html$/, "/").replace(/\.html$/, "") + search;
+      return void response.writeHead(308, { location }).end();
+    }
+    let name = decodeURIComponent(pathname);
+    if (folderIndex && name.endsWith("/")) name += "index.html";
+    if (cleanUrls && !extname(name)) name += ".html";
+    const file = fileFor(folder, path, name);
     const [wrongBody, ending = extname(file ?? "")] = wrong.get(file) ?? [];
     wrong.delete(file);
     const body = wrongBody ?? (file && (await readFile(file).catch(() => null)));
@@ -74,6 +83,6 @@ export async function serveSite({ folder = DIST, path = "/some/path/", gzip = fa
 
 function fileFor(folder, path, pathname) {
   if (!pathname.startsWith(path)) return null;
-  const file = normalize(join(folder, pathname.slice(path.length) || "index.html"));
+  const file = normalize(join(folder, pathname.slice(path.length)));
   return file.startsWith(normalize(folder + sep)) ? file : null;
 }

@@ -113,7 +113,7 @@
     // Without a network, only a node on this machine can respond.
     var mayRespond = navigator.onLine || /^(localhost|.+\.localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
     return {
-      response: file.program && mayRespond ? fetch("./", { method: "HEAD" }).catch(function () {}) : Promise.resolve(),
+      response: file.program && mayRespond ? fetch(location.href, { method: "HEAD" }).catch(function () {}) : Promise.resolve(),
       sentMs: performance.now(),
     };
   }

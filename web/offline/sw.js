@@ -15,6 +15,8 @@ const LANGUAGES = [];
 const prefix = `mini-raft ${registration.scope} `;
 const cacheName = prefix + FINGERPRINT;
 const urlOf = (file) => new URL(file, registration.scope).href;
+/** The page by its name, because some hosts have no index for a folder. */
+const PAGE = urlOf("index.html");
 const kept = new Map([...FILES, ...LANGUAGES].map(([file, hash]) => [urlOf(file), hash]));
 /** The name of the cache in which register.js leaves the program, and of the lock that it holds until then. */
 const DOWNLOAD = `mini-raft download ${registration.scope}`;
@@ -40,7 +42,7 @@ addEventListener("fetch", (event) => {
   const url = new URL(event.request.url);
   url.hash = url.search = "";
   // The page has two URLs: the folder, and index.html in it.
-  url.pathname = url.pathname.replace(/\/index\.html$/, "/");
+  if (url.pathname.endsWith("/")) url.pathname += "index.html";
   const answerLink = event.request.mode === "navigate" && linkToSameAnswer(url.href);
   if (answerLink) return event.respondWith(fetch(event.request).catch(() => Response.redirect(answerLink)));
   const isPart = kept.has(url.href) || isNamedByContent(url.href);
@@ -59,8 +61,9 @@ addEventListener("fetch", (event) => {
 function linkToSameAnswer(url) {
   const match = /^questions(?:\/|$)(?:([\w-]+)\/)?(?:([\w-]+)(?:\.html)?)?$/.exec(url.replace(registration.scope, ""));
   if (!match) return;
-  const [, language, id = ""] = match;
-  return urlOf(`#faq=${id}${language ? `&lang=${language}` : ""}`);
+  const [, language, name = "index"] = match;
+  const id = name === "index" ? "" : name;
+  return `${PAGE}#faq=${id}${language ? `&lang=${language}` : ""}`;
 }
 
 /** Trunk leaves out the leading zeros of a hash. */
@@ -108,13 +111,15 @@ async function cachedCopy(url, options) {
 
 async function download(url, cache) {
   const response = await fetch(url, { cache });
-  return (await isWhole(url, response.clone())) ? response : undefined;
+  if (!(await isWhole(url, response.clone()))) return undefined;
+  // Some hosts redirect index.html to its folder. A browser refuses to navigate to a response that remembers a redirect.
+  return response.redirected ? new Response(response.body, response) : response;
 }
 
 /** Reads a response, and returns whether it is the file of this version. */
 async function isWhole(url, response) {
   if (!response?.ok) return false;
-  if (url === registration.scope) {
+  if (url === PAGE) {
     // Some hosts add to a page, so its hash says nothing.
     const html = await response.text();
     const program = FILES.map(([file]) => file).find((file) => file.endsWith(".wasm"));

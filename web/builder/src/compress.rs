@@ -10,12 +10,17 @@ use flate2::write::GzEncoder;
 
 use crate::effort::Effort;
 use crate::files::files_in;
+use crate::questions::is_question_page;
 
 /// Writes `NAME.br` and `NAME.gz` beside each file in `folder`, unless they would be no smaller than the file.
 ///
 /// Brotli is smaller, but browsers accept it only over HTTPS and from localhost.
 pub(crate) fn compress_all(folder: &Path, effort: Effort) -> Result<()> {
     for file in files_in(folder)? {
+        // These pages are small and many, and some hosts limit the number of files in an upload.
+        if is_question_page(folder, &file) {
+            continue;
+        }
         let content = fs::read(&file).with_context(|| format!("{} cannot be read", file.display()))?;
         for (ending, compressed) in [("br", brotli(&content, effort)?), ("gz", gzip(&content, effort)?)] {
             if compressed.len() < content.len() {
@@ -70,5 +75,22 @@ mod tests {
             assert_eq!(fs::read_dir(&folder).unwrap().count(), 4);
             fs::remove_dir_all(folder).unwrap();
         }
+    }
+
+    #[test]
+    fn the_pages_of_the_questions_get_no_copies() {
+        let folder = env::temp_dir().join(format!("mini-raft-compress-questions-{}", process::id()));
+        fs::create_dir_all(folder.join("questions/de")).unwrap();
+        let names = ["index.html", "questions/style.css", "questions/why.html", "questions/de/why.html"];
+        for name in names {
+            fs::write(folder.join(name), "Raft ".repeat(100)).unwrap();
+        }
+        compress_all(&folder, Effort::Quick).unwrap();
+
+        for ending in ["br", "gz"] {
+            let copied = names.map(|name| folder.join(name).with_added_extension(ending).exists());
+            assert_eq!(copied, [true, true, false, false]);
+        }
+        fs::remove_dir_all(folder).unwrap();
     }
 }

@@ -89,8 +89,6 @@ fn write_offline_worker(root: &Path, folder: &Path) -> Result<()> {
     for file in &files {
         let content = fs::read(file)?;
         let name = file.strip_prefix(folder)?.to_str().context("a file's name is not UTF-8")?;
-        // Browsers request the folder, not index.html by name.
-        let name = if name == "index.html" { "" } else { name };
         let list = if name.starts_with(FILE_PREFIX) { &mut languages } else { &mut names };
         list.push(format!("[\"./{name}\",\"{}\"]", integrity(&content)));
         contents.extend(content);
@@ -144,7 +142,7 @@ mod tests {
         assert!(!html.contains("<!--"), "{html}");
 
         let worker = read(&folder.join(worker)).unwrap();
-        for name in names[1..names.len() - 1].iter().map(String::as_str).chain([""]) {
+        for name in &names[..names.len() - 1] {
             assert!(worker.contains(&format!("[\"./{name}\",\"sha256-")), "{name} in {worker}");
         }
         assert!(

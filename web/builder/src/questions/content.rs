@@ -76,7 +76,7 @@ pub(super) fn list(page: &Page, headings: &[Heading]) -> Content<'static> {
 fn run_frame(page: &Page) -> String {
     let id = page.id;
     let tag = &page.language.tag;
-    let source = format!("{}#faq={id}&amp;embed=stage,logs&amp;play&amp;lang={tag}", page.path_to_front());
+    let source = format!("{}#faq={id}&amp;embed=stage,logs&amp;play&amp;lang={tag}", page.front_page());
     let title = page.plain_words(phrase!("A simulated cluster that shows the answer"));
     let advice = page.words(phrase!("Allow scripts to watch a simulated cluster that shows the answer."));
     format!(

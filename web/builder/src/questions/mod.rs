@@ -55,6 +55,11 @@ pub(crate) fn add_questions(root: &Path, folder: &Path, address: Option<&str>) -
     Ok(())
 }
 
+/// Whether `file` is one of the pages that [`add_questions`] writes for the front page in `folder`.
+pub(crate) fn is_question_page(folder: &Path, file: &Path) -> bool {
+    file.starts_with(folder.join(FOLDER)) && file.extension().is_some_and(|ending| ending == "html")
+}
+
 /// Returns the path and the HTML of each page.
 fn all_pages(site: &Site, headings: &[Heading]) -> Vec<(String, String)> {
     let questions: Vec<&Question> = headings.iter().flat_map(|heading| &heading.questions).collect();

@@ -49,8 +49,13 @@ impl Page<'_> {
     }
 
     /// All links are relative, so that the site works under any path.
-    pub(super) fn path_to_front(&self) -> &'static str {
+    fn path_to_front(&self) -> &'static str {
         if self.language.is_english() { "../" } else { "../../" }
+    }
+
+    /// Returns the address of the front page. It names the file, because some hosts have no index for a folder.
+    pub(super) fn front_page(&self) -> String {
+        format!("{}index.html", self.path_to_front())
     }
 
     /// Returns the link to another page in this language.
@@ -60,7 +65,7 @@ impl Page<'_> {
 
     /// Returns the link that opens this fragment of the front page, as HTML. Like a shared link, it does not name English.
     pub(super) fn link_to_front(&self, fragment: &str) -> String {
-        let link = format!("{}#{fragment}", self.path_to_front());
+        let link = format!("{}#{fragment}", self.front_page());
         if self.language.is_english() { link } else { format!("{link}&amp;lang={}", self.language.tag) }
     }
 

@@ -56,8 +56,8 @@ fn an_answer_has_its_own_preview_its_run_its_lesson_and_its_neighbours() {
             r#""og:title" content="Why?""#,
             r#""og:description" content="So. More.""#,
             "<p><b>So.</b> More.</p>",
-            r#"src="../#faq=why&amp;"#,
-            r#"href="../#lesson=3"><small>Lesson 3</small> Third"#,
+            r#"src="../index.html#faq=why&amp;"#,
+            r#"href="../index.html#lesson=3"><small>Lesson 3</small> Third"#,
             r#"signs.html"><small>Next answer"#,
         ],
     );
@@ -85,7 +85,7 @@ fn a_missing_or_outdated_translation_appears_in_english() {
             r#"<html lang="de">"#,
             "<h1>Warum?</h1>",
             r#"<span lang="en"><b>So.</b> More.</span>"#,
-            r#"href="../../#lesson=3&amp;lang=de"><small><span lang="en">Lesson 3"#,
+            r#"href="../../index.html#lesson=3&amp;lang=de"><small><span lang="en">Lesson 3"#,
         ],
     );
 }
@@ -120,11 +120,13 @@ fn links_lead_from_the_list_to_every_page_and_the_sitemap_has_them_all() {
     let folder =
         env::temp_dir().canonicalize().unwrap().join(format!("mini-raft-questions-{}", process::id()));
     add_questions(&root(), &folder, Some(ADDRESS)).unwrap();
+    let front = folder.join("index.html");
+    fs::write(&front, "").unwrap();
     let mut reached = BTreeSet::new();
     let mut linked = vec![folder.join("questions/index.html")];
     while let Some(file) = linked.pop() {
         let file = file.canonicalize().unwrap_or_else(|_| panic!("a link leads to {file:?}"));
-        if file != folder && reached.insert(file.clone()) {
+        if file != front && reached.insert(file.clone()) {
             for link in tags(&read(&file).unwrap(), "a") {
                 let path = link.attribute("href").unwrap().split('#').next().unwrap();
                 linked.push(file.parent().unwrap().join(path));
@@ -134,7 +136,10 @@ fn links_lead_from_the_list_to_every_page_and_the_sitemap_has_them_all() {
     let questions: usize =
         read_headings(&root()).unwrap().iter().map(|heading| heading.questions.len()).sum();
     assert_eq!(reached.len(), (questions + 1) * read_languages(&root()).unwrap().len());
-    assert_eq!(files_in(&folder).unwrap().len(), reached.len() + ["style sheet", "sitemap"].len());
+    assert_eq!(
+        files_in(&folder).unwrap().len(),
+        reached.len() + ["front page", "style sheet", "sitemap"].len()
+    );
 
     let sitemap = read(&folder.join("sitemap.xml")).unwrap();
     let paths = sitemap.split(ADDRESS).skip(1).map(|rest| rest.split_once("</loc>").unwrap().0);

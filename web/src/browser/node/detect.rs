@@ -59,7 +59,8 @@ pub fn once_node_is_known(then: fn(RwSignal<Option<ServingNode>>)) {
         if response.status() == FROM_CACHE {
             let options = options("HEAD", None);
             options.set_cache(RequestCache::NoStore);
-            if let Some(response) = response_of(window().fetch_with_str_and_init("./", &options).await) {
+            let page = window().location().href().unwrap_or_default();
+            if let Some(response) = response_of(window().fetch_with_str_and_init(&page, &options).await) {
                 node.set(node_of(&response));
             }
         }
