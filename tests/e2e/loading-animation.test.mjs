@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
-import { leader, time } from "./page-actions.mjs";
+import { becomes, frame, leader, time } from "./page-actions.mjs";
 
 const FIRST = { open: false, firstVisit: true, serviceWorkers: "block" };
 
@@ -71,9 +71,43 @@ for (const [who, options, fragment = "", headers] of [
     if (headers) await page.route(url, (route) => (route.request().method() === "HEAD" ? route.fulfill({ headers }) : route.fallback()));
     await withoutProgram(page, url + fragment);
     assert.equal(await page.locator(".loading-animation").count(), 0);
-    assert.ok(await page.locator(".loading-ring > svg").isVisible());
+    assert.ok(await page.locator(".loading-ring > svg:has(text)").isVisible());
   });
 }
+
+/** Taps the place at which the picture shows this server's name. */
+async function tapServer(page, name) {
+  const { x, y, width, height } = await page.locator(".loading-ring text:visible", { hasText: name }).boundingBox();
+  await page.touchscreen.tap(x + width / 2, y + height / 2);
+}
+
+const PHONE = { ...FIRST, viewport: { width: 360, height: 640 }, hasTouch: true };
+
+for (const [picture, fragment] of [["the animation", ""], ["the still ring of a link", "#s=default&t=1000000&view=play"]]) {
+  pageTest(`A server that is tapped in ${picture} is marked, and its menu opens when the program starts`, PHONE, async ({ page, url }) => {
+    const arrive = await withoutProgram(page, url + fragment);
+    if (!fragment) await showAt(page, 60);
+    const notice = page.getByText("The page is still loading.");
+    assert.ok(!(await notice.isVisible()));
+    for (const name of ["node-0", "node-3", "node-3"]) await tapServer(page, name);
+    await notice.waitFor();
+    const marked = await page.locator(".loading-targets circle").evaluateAll((all) => all.map((circle) => getComputedStyle(circle).stroke !== "none"));
+    assert.deepEqual(marked, [false, false, false, true, false]);
+    arrive();
+    await page.locator(".node-menu").getByRole("button", { name: "Crash", exact: true }).click();
+    await becomes(page, "node-3", { role: "down" });
+  });
+}
+
+pageTest("A tap on a server that the link's run does not have opens no menu", PHONE, async ({ page, url }) => {
+  const arrive = await withoutProgram(page, `${url}#lesson=0`);
+  await tapServer(page, "node-4");
+  await page.getByText("The page is still loading.").waitFor();
+  arrive();
+  await page.locator(".lesson-say").waitFor();
+  await frame(page);
+  assert.equal(await page.locator(".node-menu:visible").count(), 0);
+});
 
 pageTest("A reload, which restores the visitor's run, shows no animation", { ...FIRST, open: true }, async ({ page }) => {
   await page.route(/\.wasm$/, () => {});

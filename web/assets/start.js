@@ -31,6 +31,7 @@
     window.program = prepare();
     window.firstRequest = askWhoServes();
     window.firstRequest.response.then(playAnimation);
+    document.addEventListener("click", markTappedServer);
   }
   anticipateLook();
 
@@ -134,6 +135,16 @@
       // Firefox starts the clock of a copy, but not that of the elements that it has parsed.
       animation.previousElementSibling.replaceWith(document.importNode(animation.content, true));
     }
+  }
+
+  /**
+   * Marks the server that the visitor taps while the page loads. A tap beside the servers takes the mark away. The
+   * program opens the menu of the marked server (web/src/browser/loading_screen.rs).
+   */
+  function markTappedServer(event) {
+    Array.prototype.forEach.call(document.querySelectorAll(".loading-targets circle"), function (server) {
+      server.classList.toggle("tapped", server === event.target);
+    });
   }
 
   /** Resolves with the tag and the text of the language in which the page begins, or with nothing for English. */

@@ -4,7 +4,7 @@ use leptos::mount::mount_to_body;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::links::fragment;
-use mini_raft_presenter::msg::{Msg, PageView};
+use mini_raft_presenter::msg::{Msg, PageView, Selection};
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
 use mini_raft_presenter::panels::speech::page_title;
 use mini_raft_presenter::session::PageSession;
@@ -84,11 +84,15 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         provide_context(run);
         provide_context(LanguageChoice::new(run, dispatcher));
         provide_context(SharedViews::new(run, prefs));
+        let tapped = browser::server_tapped_while_loading();
         // The loading screen has played a recording of the run's beginning. The run goes on from there.
         let played_ms = browser::end_loading();
         run.update(|session| session.catch_up_with_animation(played_ms));
         let announcement = RwSignal::new(String::new());
         frame_loop::start(run, dispatcher, prefs, connection, announcement);
+        if let Some(node) = tapped {
+            dispatcher.select(Selection::Node(node));
+        }
         follow_layout(prefs);
         follow_view(run, prefs);
         follow_title(run, prefs);

@@ -1,9 +1,18 @@
 //! The screen that the page shows until its program runs.
 
+use std::iter::successors;
+
 use wasm_bindgen::JsCast;
-use web_sys::SvgsvgElement;
+use web_sys::{Element, SvgsvgElement};
 
 use super::find;
+
+/// Returns the number of the server that the visitor has tapped on that screen. `web/assets/start.js` marks it.
+pub fn server_tapped_while_loading() -> Option<u32> {
+    let tapped = find("#start .tapped")?;
+    let earlier = successors(tapped.previous_element_sibling(), Element::previous_element_sibling);
+    u32::try_from(earlier.count()).ok()
+}
 
 /// Removes that screen. Returns for how many milliseconds it has played the recorded beginning of Play.
 pub fn end_loading() -> f64 {

@@ -45,7 +45,7 @@ pub use self::language::{
     ENGLISH, Language, language, languages, load_catalogue, own_tag, preferred_language, set_language,
     take_first_language, with_language,
 };
-pub use self::loading_screen::end_loading;
+pub use self::loading_screen::{end_loading, server_tapped_while_loading};
 pub use self::message_log::fetch_message_log;
 pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, use_connection};
 pub use self::one_file::{is_saved_file, save_page};

@@ -107,6 +107,10 @@ impl SelectionState {
             Selection::Message(id) if player.run.world().flight(id).is_none() => {
                 player.run.past().end_of(id).map_or(selection, |event| Selection::Event(event.seq))
             }
+            // The loading screen offers five servers, and the run of a link may have fewer.
+            Selection::Node(node) if node as usize >= player.run.world().machines().len() => {
+                Selection::Nothing
+            }
             selection => selection,
         };
         self.is_menu_open = matches!(self.current, Selection::Node(_));
