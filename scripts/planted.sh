@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Plants faults in a copy of the server, one at a time, and checks that simulated clusters find them.
 #
-#   scripts/planted.sh [NAME...]              play the seed of each fault (default: all) in tests/data/planted.txt
-#   SEARCH=500 scripts/planted.sh [NAME...]   where that seed finds nothing any more, look among the seeds 0 to 499,
-#                                             and write the first that finds the fault into the list
+#   scripts/planted.sh [NAME...]    play the seed of each fault (default: all) in tests/data/planted.txt
+#
+# A change of the server changes what a seed plays. If a seed no longer finds its fault, the script tries the seeds from
+# 0 on, and writes the first that finds it into the list. It fails if none below 2,000 does (SEARCH=N for another limit).
 #
 # Each patch in tests/planted/ puts one fault into the code, behind a switch. So all of them are compiled together, and
 # MINI_RAFT_PLANTED chooses the one that takes effect. The program that users get has neither the faults nor the switch.
@@ -13,9 +14,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 target=${CARGO_TARGET_DIR:-$root/target}
 copy=$target/planted
 list=$root/tests/data/planted.txt
-# A search plays hundreds of seeds, which is worth an optimised build.
-profile=${SEARCH:+release}
-program=$target/${profile:-debug}/mini-raft-planted
+SEARCH=${SEARCH:-2000}
 # Maximum number of seeds that are played before the result is looked at.
 step_max=16
 
@@ -28,10 +27,10 @@ edit() {
     done
 }
 
-# Copies the tracked files, applies all patches and compiles the server. All other crates are those of `make unit`: Cargo
+# Copies the tracked files, and applies all patches. All other crates are those of `make unit`: Cargo
 # takes them from there, because the files keep their times, and for the reason in build-server.sh. The package of the
 # server gets another name and the node another version, or Cargo would take the faults for the real server.
-build() {
+plant() {
     rm -rf "$copy"
     mkdir -p "$copy"
     (cd "$root" && git ls-files -z | tar -c -f - --format=pax --null -T -) | tar -x -f - -C "$copy"
@@ -43,9 +42,14 @@ build() {
     edit 's/mini-raft-server\([]"]\)/mini-raft-server-planted\1/' "$copy"/{Cargo.toml,Cargo.lock,server/Cargo.toml}
     edit 's/^version.workspace = true$/version = "0.0.0-planted"/' "$copy/server/node/Cargo.toml"
     edit '/^name = "mini-raft-node"$/{n;s/.*/version = "0.0.0-planted"/;}' "$copy/Cargo.lock"
+}
+
+# Compiles the server of the copy, and sets `program`. The argument is `debug` or `release`.
+build() {
     local targets=(--workspace --exclude mini-raft-web --test damaged)
-    [ -z "$profile" ] || targets=(--release --package mini-raft-server-planted)
+    [ "$1" = debug ] || targets=(--release --package mini-raft-server-planted)
     cargo build --locked --bin mini-raft-planted "${targets[@]}" --manifest-path "$copy/Cargo.toml" --target-dir "$target"
+    program=$target/$1/mini-raft-planted
 }
 
 # Prints the first of these seeds in which a simulated cluster with this fault fails, or nothing.
@@ -81,28 +85,51 @@ passes() {
         { echo "seed $1 fails without any planted fault:" >&2 && cat "$copy/$1.txt" >&2 && return 1; }
 }
 
+# Finds new seeds for these faults, and writes them into the list. Fails if a fault has none.
+refresh() {
+    local name seed missed=0
+    # A search plays hundreds of seeds, which is worth an optimised build.
+    build release
+    for name in "$@"; do
+        echo "searching for a new seed: $name"
+        seed=$(search "$name")
+        if [ -z "$seed" ]; then
+            echo "not found with any seed below $SEARCH: $name" >&2
+            missed=$((missed + 1))
+            continue
+        fi
+        passes "$seed"
+        edit "/^$name /d" "$list"
+        echo "$name $seed" >>"$list"
+        LC_ALL=C sort -o "$list" "$list"
+        echo "found with the new seed $seed: $name (commit tests/data/planted.txt to keep it)"
+    done
+    [ "$missed" -eq 0 ]
+}
+
 main() {
-    build
-    local names=("$@") name seed missed=0
+    local names=("$@") stale=() name seed
     if [ $# -eq 0 ]; then
         for name in "$root"/tests/planted/[!_]*.patch; do names+=("$(basename "$name" .patch)"); done
     fi
     for name in "${names[@]}"; do
-        seed=$(replay "$name")
-        if [ -z "$seed" ] && [ -n "${SEARCH:-}" ]; then
-            seed=$(search "$name")
-            edit "/^$name /d" "$list"
-            [ -z "$seed" ] || echo "$name $seed" >>"$list"
-            sort -o "$list" "$list"
-        fi
-        if [ -n "$seed" ] && passes "$seed"; then
-            echo "found with seed $seed: $name"
-        else
-            echo "not found: $name" >&2
-            missed=$((missed + 1))
+        if [ ! -f "$root/tests/planted/$name.patch" ]; then
+            echo "there is no fault \"$name\": the names are those of the patches in tests/planted" >&2
+            exit 2
         fi
     done
-    [ "$missed" -eq 0 ]
+    plant
+    build debug
+    for name in "${names[@]}"; do
+        seed=$(replay "$name")
+        if [ -n "$seed" ]; then
+            passes "$seed"
+            echo "found with seed $seed: $name"
+        else
+            stale+=("$name")
+        fi
+    done
+    if [ "${#stale[@]}" -gt 0 ]; then refresh "${stale[@]}"; fi
 }
 
 main "$@"
