@@ -39,6 +39,11 @@ try() {
     lab=
 }
 
+# Outside the checkout, rustup would use the default toolchain, to which set-up has not added the wasm target.
+if toolchain=$(cd "$repository" && rustup show active-toolchain 2>/dev/null); then
+    export RUSTUP_TOOLCHAIN=${toolchain%%[[:space:]]*}
+fi
+
 cd "$folder"
 name=mini-raft-$(rustc -vV | sed -n 's/^host: //p')
 "$repository/scripts/package.sh" "$target/debug/mini-raft" "$name"
