@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Checks the shell scripts with bash and shellcheck, the JavaScript with node, the Python with ruff, the Go with gofmt and
-# go vet, the YAML files with yamllint, the workflows with actionlint, and the Dockerfile with hadolint. If a tool is not
-# installed, its check is skipped with a message, or fails with MINI_RAFT_NO_SKIPS=1. Also checks that the version is new,
-# and that tests/features is complete.
+# Checks the shell scripts with bash and shellcheck, the JavaScript with node and ESLint, the Python with ruff, the Go
+# with gofmt and go vet, the YAML files with yamllint, the workflows with actionlint, and the Dockerfile with hadolint. If a
+# tool is not installed, its check is skipped with a message, or fails with MINI_RAFT_NO_SKIPS=1. Also checks that the
+# version is new, and that tests/features is complete.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -41,6 +41,7 @@ for file in scripts/*.sh .ci/run; do bash -n "$file"; done
 if has shellcheck "the shell scripts are"; then shellcheck -x scripts/*.sh .ci/run; fi
 if has node "the JavaScript is"; then
     for file in scripts/*.mjs tests/e2e/*.mjs web/assets/*.js web/offline/*.js; do node --check "$file"; done
+    tests/eslint/node_modules/.bin/eslint --config tests/eslint/eslint.config.mjs --max-warnings 0 .
 fi
 if has ruff "the Python scripts are"; then
     ruff check --quiet --no-cache --config scripts/ruff.toml scripts server/tests

@@ -51,7 +51,7 @@ main() {
             other-browsers) want_other_browsers ;;
             e2e) need_node; need_npm_packages "$root/tests/e2e" "$root/tests/e2e" "the end-to-end tests" 20 ;;
             api) need_rust; need_api_testers; want_proxies ;;
-            lint) need_rust; want_linters; want_go; need_node; need_npm_packages "$root/tests/compat" "$root/tests/compat" "MDN's data on browsers" 5 ;;
+            lint) need_rust; want_linters; want_go; need_node; need_javascript_linters ;;
             cov) need_rust; need_llvm_tools; need_llvm_cov ;;
             mutation) need_rust; need_mutants ;;
             *) fail "unknown part \"$part\", one of rust unit build trunk wasm-test chromium browser other-browsers e2e api lint cov mutation" ;;
@@ -289,6 +289,11 @@ want_linter() {
 need_wasm_opt() {
     has_version wasm-opt "$BINARYEN_VERSION" && return
     need_npm_packages "$root/scripts/tools" "$TOOLS/npm" "wasm-opt" 10
+}
+
+need_javascript_linters() {
+    need_npm_packages "$root/tests/compat" "$root/tests/compat" "MDN's data on browsers" 5
+    need_npm_packages "$root/tests/eslint" "$root/tests/eslint" ESLint 5
 }
 
 # Installs the npm packages of a lock file, unless they are already installed from exactly this lock file.
