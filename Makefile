@@ -19,6 +19,7 @@ BROWSERS ?= 3
 # The test files of the page that `make e2e` runs.
 E2E ?= $(wildcard tests/e2e/*.test.mjs)
 OTHER_BROWSERS := tests/e2e/firefox.test.mjs tests/e2e/webkit.test.mjs
+WITH_REAL_NODES := tests/e2e/live.test.mjs tests/e2e/token.test.mjs
 SCENARIO ?= scenarios/reelection_after_leader_failure.json
 RUN := scripts/with-tools.sh
 PAGE := cargo run --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --
@@ -54,7 +55,7 @@ help: ## List the targets
 	@echo "  CHROMEDRIVER        its driver (default: the chromedriver on PATH)"
 	@echo "  MINI_RAFT_FIREFOX   the Firefox for the tests (default: the one on PATH, if it is no snap)"
 	@echo "  MINI_RAFT_NO_SKIPS  1: fail if this machine cannot run a test or a check, instead of skipping it, as in CI"
-	@echo "  MINI_RAFT_FULL      1: run the sweeps of the tests at their full length, as in CI"
+	@echo "  MINI_RAFT_FULL      1: run the sweeps of the tests at their full length, as \`.ci/run full\` does"
 	@echo "  E2E                 the files in tests/e2e that \`make e2e\` runs (default: all)"
 	@echo "  BROWSERS            how many tests of the page run at the same time (default: 3)"
 	@echo "  QUICK               1: build a slower page and simulated server in less time"
@@ -111,12 +112,12 @@ test-all: ## Test every part, and print how long each took: build, unit, api-tes
 	@scripts/timed.sh $(if $(BUILT),,build) unit api-test wasm-test e2e
 
 .PHONY: unit
-unit: ## Run all Rust tests that need no browser: those of `cargo test`, of the TLA+ model, and of real processes
+unit: ## Run all Rust tests that need no browser: those of `cargo test`, of the TLA+ model, and of real processes (TESTED=1: without those of `cargo test` and the model)
 	@scripts/setup.sh unit
 	@# Tests of real nodes wait much of the time, so more of them run at once than there are cores.
 	RUST_TEST_THREADS=$${RUST_TEST_THREADS:-$$(($$(getconf _NPROCESSORS_ONLN) + 3))} \
 		cargo test --locked $(NATIVE) --test processes || status=$$?; \
-		cargo test --locked --no-fail-fast $(NATIVE); exit $${status:-0}
+		$(if $(TESTED),,cargo test --locked --no-fail-fast $(NATIVE);) exit $${status:-0}
 	cargo test --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
 
 .PHONY: api-test
@@ -168,8 +169,7 @@ e2e: ## Test the built page (dist/) in headless Chromium, and its main parts in 
 	@scripts/setup.sh rust browser $(if $(filter $(OTHER_BROWSERS),$(E2E)),other-browsers) e2e
 	@grep -qs Content-Security-Policy dist/index.html || { \
 		echo "dist/ holds no finished page: run \`make build\` first" >&2; exit 1; }
-	@# Some tests start real nodes.
-	scripts/build-server.sh
+	$(if $(filter $(abspath $(WITH_REAL_NODES)),$(abspath $(E2E))),scripts/build-server.sh)
 	$(BROWSER_TESTS) $(E2E)
 
 .PHONY: optimised-test

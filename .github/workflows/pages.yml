@@ -1,26 +1,19 @@
-# Deploys the page to GitHub Pages, when the newest commit of main has passed CI, which runs on Linux only.
-# In a fork, enable the workflows first, on the tab Actions.
-# Enable Pages, too: in the repository's Settings, under Pages, choose the source "GitHub Actions".
+# Builds the page, tests these files in Chromium, and deploys them to GitHub Pages. It waits for no other workflow.
+# The README says how to turn it on.
 name: Pages
 
-# To deploy again, run CI by hand.
 on:
-  workflow_run:
-    workflows: [CI]
-    types: [completed]
+  push:
     branches: [main]
+  workflow_dispatch:
 
 permissions: {}
 
 jobs:
   build:
-    name: Build the page
-    # The branch of a pull request may be called main, too. For this event, github.sha is the newest commit of main.
-    if: >-
-      github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event != 'pull_request' &&
-      github.event.workflow_run.head_sha == github.sha
+    name: Build and test the page
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 45
     permissions:
       contents: read
       pages: read
@@ -28,7 +21,6 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-          ref: ${{ github.event.workflow_run.head_sha }}
       - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
         with:
           node-version: 22
@@ -46,6 +38,10 @@ jobs:
         env:
           MINI_RAFT_PAGE_URL: ${{ steps.site.outputs.url }}
         run: make build
+      - name: Test in Chromium
+        env:
+          MINI_RAFT_CHROMIUM: /usr/bin/google-chrome
+        run: make e2e E2E="$(echo tests/e2e/{essentials,smoke,first-visit,loading-animation,answer-pages,offline,host-addresses,one-file}.test.mjs)"
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
           path: dist
@@ -76,5 +72,5 @@ jobs:
           sha=$(gh api "repos/$GITHUB_REPOSITORY/git/ref/heads/main" --jq .object.sha)
           echo "sha=$sha" >>"$GITHUB_OUTPUT"
       - id: deployment
-        if: steps.newest.outputs.sha == github.event.workflow_run.head_sha
+        if: steps.newest.outputs.sha == github.sha
         uses: actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0

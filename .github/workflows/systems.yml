@@ -1,4 +1,4 @@
-# Every change: the tests on macOS and Windows. They are not part of CI, so that the page is deployed without them.
+# Every change: the tests on macOS and Windows.
 name: macOS and Windows
 
 on:
