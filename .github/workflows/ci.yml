@@ -1,4 +1,4 @@
-# Every change: format, lints, and all tests, as .ci/run does on any machine. When it passes on main, the page is deployed.
+# Every change: format, lints and tests, as .ci/run does on any machine.
 name: CI
 
 on:
@@ -24,6 +24,11 @@ jobs:
       CARGO_TERM_COLOR: always
       # The runner's own browser and driver, which match each other.
       MINI_RAFT_CHROMIUM: /usr/bin/google-chrome
+      CACHED: |
+        ~/.cache/mini-raft
+        ~/.cargo/registry/cache
+        ~/.cargo/registry/index
+        target
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -31,13 +36,10 @@ jobs:
       - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
         with:
           node-version: 22
-      - uses: actions/cache@9255dc7a253b0ccc959486e2bca901246202afeb # v5.0.1
+      - id: cache
+        uses: actions/cache/restore@9255dc7a253b0ccc959486e2bca901246202afeb # v5.0.1
         with:
-          path: |
-            ~/.cache/mini-raft
-            ~/.cargo/registry/cache
-            ~/.cargo/registry/index
-            target
+          path: ${{ env.CACHED }}
           key: ci-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'scripts/env.sh', 'scripts/setup.sh', '**/package-lock.json') }}-${{ hashFiles('Cargo.lock') }}
           restore-keys: |
             ci-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'scripts/env.sh', 'scripts/setup.sh', '**/package-lock.json') }}-
@@ -47,6 +49,12 @@ jobs:
         run: .ci/run
       - name: Lint the code for macOS and Windows
         run: make cross-check
+      # A key is written only once. A failed run may lack dependencies, so it leaves the exact key to one that passes.
+      - if: ${{ !cancelled() && steps.cache.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
+        uses: actions/cache/save@9255dc7a253b0ccc959486e2bca901246202afeb # v5.0.1
+        with:
+          path: ${{ env.CACHED }}
+          key: ${{ steps.cache.outputs.cache-primary-key }}${{ job.status != 'success' && '-partial' || '' }}
 
   simulate:
     name: Simulated servers

@@ -9,6 +9,25 @@ on:
 permissions: {}
 
 jobs:
+  full:
+    name: .ci/run full
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    permissions:
+      contents: read
+    env:
+      MINI_RAFT_CHROMIUM: /usr/bin/google-chrome
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
+        with:
+          node-version: 22
+      - name: Allow the user namespaces in which tests cut networks and fill a disk
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: .ci/run full
+
   check:
     name: make ${{ matrix.targets }}
     strategy:

@@ -57,8 +57,11 @@ const FRAME_MS = Number(process.env.MINI_RAFT_FRAME_MS ?? 40);
 /** Ends a test whose loop waits for something that never happens. */
 const TEST_TIMEOUT_MS = 10 * TIMEOUT_MS;
 
-/** Returns the cases of a sweep: all of them with MINI_RAFT_FULL, as in CI, and otherwise the first `count`. */
-export const sweep = (cases, count = 1) => (process.env.MINI_RAFT_FULL ? cases : cases.slice(0, count));
+/** Whether the slow repetitions run too, as in `.ci/run full`. docs/testing.md lists them. */
+export const IS_FULL_RUN = Boolean(process.env.MINI_RAFT_FULL);
+
+/** Returns the cases of a sweep: all of them in a full run, and otherwise the first `count`. */
+export const sweep = (cases, count = 1) => (IS_FULL_RUN ? cases : cases.slice(0, count));
 
 let site;
 /** The browsers that are started, by their programs. */

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { installWalk } from "./course-walk.mjs";
-import { accessibilityFindings, eventually, focusReaches, pageTest } from "./harness.mjs";
+import { IS_FULL_RUN, accessibilityFindings, eventually, focusReaches, pageTest } from "./harness.mjs";
 import { tour } from "./language-tour.mjs";
 import { pageIs } from "./lesson-actions.mjs";
 import { TAG, addMadeUpLanguage, madeUp, messages, watchWords } from "./made-up-language.mjs";
@@ -32,11 +32,13 @@ for (const [name, screen] of Object.entries(SCREENS)) {
       await installWalk(page, madeUp);
       assert.deepEqual([...(await find(page)), ...(await misplaced(page))], []);
     });
-  inMadeUpLanguage("Every word of the course passes through the catalogue", "lesson=0", async (page) => {
-    const { faults, pages } = await page.evaluate(() => window.walk());
-    assert.ok(pages > 200, `${pages} pages`);
-    return faults;
-  });
+  if (IS_FULL_RUN || name === "a laptop") {
+    inMadeUpLanguage("Every word of the course passes through the catalogue", "lesson=0", async (page) => {
+      const { faults, pages } = await page.evaluate(() => window.walk());
+      assert.ok(pages > 200, `${pages} pages`);
+      return faults;
+    });
+  }
   inMadeUpLanguage("Every word of Play, a lecture and practice passes through the catalogue", "view=play", tour);
 }
 

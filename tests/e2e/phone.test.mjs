@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { installWalk } from "./course-walk.mjs";
-import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { IS_FULL_RUN, accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 import { card, pageIs, press, proceed, says } from "./lesson-actions.mjs";
 import { choose, holds, isInSight, leader, pause, play } from "./page-actions.mjs";
 
@@ -15,13 +15,14 @@ async function assertWhole(page) {
   assert.deepEqual(await page.evaluate(() => window.look()), []);
 }
 
-pageTest("Nothing in the course is cut or covered, with wrong and right answers and all hints", { ...PHONE, fragment: "#lesson=0" }, async ({ page, newProfile }) => {
+pageTest(`Nothing in the course is cut or covered, with ${IS_FULL_RUN ? "wrong and right" : "wrong"} answers and all hints`, { ...PHONE, fragment: "#lesson=0" }, async ({ page, newProfile }) => {
   const count = (verdicts, verdict) => verdicts.filter((it) => it === verdict).length;
   await installWalk(page);
   const careless = await page.evaluate(() => window.walk());
   assert.deepEqual(careless.faults, []);
   assert.deepEqual(careless.long, []);
   assert.ok(careless.pages > 200 && count(careless.verdicts, "false") > 30, `${careless.pages} pages: ${careless.verdicts}`);
+  if (!IS_FULL_RUN) return;
   await page.close();
 
   const second = await newProfile();
