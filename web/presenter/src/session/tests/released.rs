@@ -7,7 +7,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::scenario::{Scenario, builtin};
 use mini_raft_core::time::Micros;
 use mini_raft_course::parts::{Part, Parts};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::*;
 use crate::cluster_view::run_source::RunSource;
@@ -125,6 +125,36 @@ fn the_links_of_8e0058bf_open_a_lecture_by_hand_and_steps_of_lessons() {
     let steps =
         lessons.iter().map(|opened| (opened.course.open().map(|open| open.unit), opened.progress().at));
     assert_eq!(steps.collect::<Vec<_>>(), [(Some(Unit::Lesson(3)), 2), (Some(Unit::Lesson(11)), 1)]);
+}
+
+/// `states.json` says what that version showed for each link.
+#[test]
+fn the_links_of_9ae3bc78_show_the_same_servers_at_the_same_moment() {
+    let states: Vec<Value> = serde_json::from_str(released!("9ae3bc78/states.json")).expect("JSON");
+    let links: Vec<&str> = released!("9ae3bc78/links.txt").lines().collect();
+    assert_eq!(links.len(), states.len());
+    for (link, expected) in links.into_iter().zip(states) {
+        let opened = after(Msg::OpenLink(link.to_owned()));
+        assert_eq!(expected["time_us"], opened.now().0, "{link}");
+        let mut shown = Vec::new();
+        for (number, node) in opened.stage().nodes.iter().enumerate() {
+            shown.push(json!({
+                "node": format!("node-{number}"),
+                "role": node.state.name(),
+                "term": node.term,
+                "last_index": node.last_index,
+            }));
+        }
+        assert_eq!(expected["nodes"], json!(shown), "{link}");
+    }
+}
+
+#[test]
+fn a_teachers_lesson_by_hand_opens_and_can_be_solved() {
+    let mut opened = file(released!("9ae3bc78/teachers-lesson.json"));
+    assert_eq!(lesson(&opened).title, "Commit entry 2, message by message.");
+    assert!(opened.run().is_by_hand());
+    solve(&mut opened);
 }
 
 #[test]
