@@ -12,7 +12,7 @@ use super::FRAME_MS;
 use crate::graphics::node_state::NodeState;
 use crate::graphics::plane::Point;
 use crate::graphics::term_colour::hue;
-use crate::msg::PageView;
+use crate::msg::{PageView, Selection, SelectionMsg};
 use crate::panels::stage::shapes::{CROWN, figure};
 use crate::panels::stage::timers::{TimerRing, timers};
 use crate::panels::stage::values::term_label;
@@ -221,4 +221,13 @@ fn the_program_goes_on_from_the_frame_that_is_shown() {
     let before = laboratory.now();
     laboratory.catch_up_with_animation(5_000.0);
     assert_eq!(laboratory.now(), before);
+}
+
+#[test]
+fn a_tap_selects_only_a_server_that_the_run_has() {
+    let mut session = play();
+    for (node, selected) in [(4, Selection::Node(4)), (5, Selection::Nothing)] {
+        session.update(SelectionMsg::Select(Selection::Node(node)));
+        assert_eq!(session.selection.current(), selected);
+    }
 }
