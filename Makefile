@@ -200,6 +200,7 @@ lint: ## Check format, clippy (natively and for wasm), documentation, the releas
 	cargo clippy --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --all-targets -- -D warnings
 	$(PAGE) check-translations
 	$(RUN) node --test --test-reporter=spec tests/compat/compat.test.mjs
+	scripts/planted.sh --apply
 	@$(RUN) scripts/lint-scripts.sh
 
 .PHONY: cross-check

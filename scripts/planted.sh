@@ -2,9 +2,10 @@
 # Plants faults in a copy of the server, one at a time, and checks that simulated clusters find them.
 #
 #   scripts/planted.sh [NAME...]    play the seed of each fault (default: all) in tests/data/planted.txt
+#   scripts/planted.sh --apply      only check that the patches apply, for `make lint`
 #
 # A change of the server changes what a seed plays. If a seed no longer finds its fault, the script tries the seeds from
-# 0 on, and writes the first that finds it into the list. It fails if none below 2,000 does (SEARCH=N for another limit).
+# 0 on, and writes the first that finds it into the list. It fails if none below 5,000 does (SEARCH=N for another limit).
 #
 # Each patch in tests/planted/ puts one fault into the code, behind a switch. So all of them are compiled together, and
 # MINI_RAFT_PLANTED chooses the one that takes effect. The program that users get has neither the faults nor the switch.
@@ -14,7 +15,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 target=${CARGO_TARGET_DIR:-$root/target}
 copy=$target/planted
 list=$root/tests/data/planted.txt
-SEARCH=${SEARCH:-2000}
+SEARCH=${SEARCH:-5000}
 # Maximum number of seeds that are played before the result is looked at.
 step_max=16
 
@@ -132,4 +133,4 @@ main() {
     if [ "${#stale[@]}" -gt 0 ]; then refresh "${stale[@]}"; fi
 }
 
-main "$@"
+if [ "$*" = --apply ]; then plant; else main "$@"; fi

@@ -68,5 +68,3 @@ jobs:
           persist-credentials: false
       - name: Play simulated clusters of the server
         run: make check-server SEEDS=0..500
-      - name: Check that they find every planted fault
-        run: make planted

@@ -12,6 +12,8 @@ permissions: {}
 jobs:
   build:
     name: Build and test the page
+    # A run by hand can choose any branch, but only main is deployed.
+    if: github.ref == 'refs/heads/main'
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:

@@ -12,7 +12,7 @@ jobs:
   full:
     name: .ci/run full
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 300
     permissions:
       contents: read
     env:

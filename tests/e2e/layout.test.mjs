@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { installWalk } from "./course-walk.mjs";
-import { pageTest, sweep } from "./harness.mjs";
+import { IS_FULL_RUN, pageTest } from "./harness.mjs";
 import { frame, isInSight, select, send, switchView } from "./page-actions.mjs";
 
 const LAPTOP = { width: 1366, height: 650 };
@@ -127,7 +127,7 @@ pageTest("A notice makes way for the keyboard", { viewport: { width: 1180, heigh
 
 const STILL = { reducedMotion: "reduce", fragment: "#lesson=0" };
 
-for (const viewport of sweep([AT_400_PERCENT, AT_200_PERCENT], 0)) {
+for (const viewport of IS_FULL_RUN ? [AT_400_PERCENT, AT_200_PERCENT] : []) {
   pageTest(`Nothing in the course is cut or covered at ${viewport.width} × ${viewport.height}`, { ...STILL, viewport, frameMs: 0 }, async ({ page }) => {
     await installWalk(page);
     const { faults, pages } = await page.evaluate(() => window.walk());
