@@ -22,7 +22,7 @@
 // | node | `data-node="node-0"`, `data-role` (`follower`, `pre-candidate`, `candidate`, `leader`, `down`, `paused`), `data-term`, `data-commit`, `data-last-index` |
 // | link | `data-link="node-0:node-1"`, `data-cut` |
 // | message | `data-message` (its id), `data-kind`, `data-from`, `data-to`, `data-motion`: `flying`, `held`, `lost` |
-// | log entry | `data-log="node-0:7"`, `data-term`, `data-state`: `unsynced`, `appended`, `committed`, `applied`; in a message log `known`, `inferred`, `unknown` |
+// | log entry: each of the last 40 indexes, even in a fold, and older ones that are unfolded | `data-log="node-0:7"`, `data-term`, `data-state`: `unsynced`, `appended`, `committed`, `applied`; in a message log `known`, `inferred`, `unknown` |
 // | key in a state machine | `data-kv="node-0:city"` |
 // | clock | `data-clock`, `data-time-us`, `data-playing` |
 // | the run on the screen | `data-source`: `simulation`, `recording` or `live`; `data-lost="true"` while the node that reports a live cluster is silent |

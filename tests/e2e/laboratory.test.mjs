@@ -54,13 +54,12 @@ pageTest("The seven logs of Figure 7 fit beside the panel", { viewport: { width:
   for (const entry of ['[data-log="node-6:1"]', '[data-log$=":12"]']) assert.ok(await isInSight(page.locator(entry)), entry);
 });
 
-pageTest("A log that has fallen out of sight says where it ends", { ...LAPTOP, fragment: "#s=default&t=3000000" }, async ({ page }) => {
+pageTest("A log that has fallen behind shows where it ends", { ...LAPTOP, fragment: "#s=default&t=3000000" }, async ({ page }) => {
   await choose(page, "node-3", "Crash");
-  const notes = page.locator(".logs").getByText("up to entry");
-  assert.equal(await notes.count(), 0);
   await goTo(page, 4_000);
-  await page.getByRole("rowheader", { name: "node-3 ← up to entry 19" }).waitFor();
-  assert.equal(await notes.count(), 1);
+  const fold = page.getByRole("gridcell", { name: "entries 1 to 19 of node-3" });
+  await fold.waitFor();
+  assert.ok(await isInSight(fold));
 });
 
 pageTest("A reload keeps the break-points", { ...LAPTOP, ...AFTER_COMMIT }, async ({ page }) => {

@@ -20,7 +20,7 @@ pageTest("In Play, a request reaches every log and all data, and is answered in 
   await assertSafe(page);
 });
 
-pageTest("In Play, a long log shows its end in straight columns, and scrolls back to earlier entries", { fragment: "#s=default&t=12000000&view=play" }, async ({ page }) => {
+pageTest("In Play, a long log shows its end in straight columns, and a key leads to earlier entries", { fragment: "#s=default&t=12000000&view=play" }, async ({ page }) => {
   await page.locator("[data-log]").first().waitFor();
   const entries = await log(page, "node-0");
   const [first, last] = [entries[0].index, entries.at(-1).index];
@@ -30,8 +30,8 @@ pageTest("In Play, a long log shows its end in straight columns, and scrolls bac
   assert.ok(first > 1 && end.x > room.x && end.x + end.width <= room.x + room.width);
   const lefts = await page.locator(`[data-log$=":${last - 2}"]`).evaluateAll((cells) => cells.map((cell) => cell.getBoundingClientRect().x));
   assert.deepEqual(lefts, Array(5).fill(lefts[0]));
-  await logs.evaluate((strip) => strip.scrollTo(-strip.scrollWidth, 0));
-  await eventually(page, "earlier entries", (index) => document.querySelector(`[data-log="node-0:${index}"]`), first - 1);
+  await logs.press("Home");
+  await page.locator('[data-log="node-0:1"]').waitFor();
 });
 
 pageTest("An entry that could still be lost is hatched", { fragment: "#s=commit_figure8_old_term_not_counted&t=109000" }, async ({ page }) => {

@@ -2,7 +2,7 @@
 
 use leptos::html;
 use leptos::prelude::*;
-use mini_raft_presenter::graphics::entry::{Attribute, EntryView, Mark};
+use mini_raft_presenter::graphics::entry::{Attribute, EntryView, Mark, two_lines};
 use mini_raft_presenter::{t, tr};
 
 use super::{Term, around};
@@ -38,10 +38,21 @@ pub fn Entry(
         <span translate="no" class="entry" node_ref=element>
             <small>{move || view.read().term_text()}</small>
             " "
-            <span>{move || view.read().label.to_string()}</span>
+            <span>{move || label(&view.read())}</span>
         </span>
     }
     .into_any()
+}
+
+fn label(entry: &EntryView) -> AnyView {
+    if !entry.has_two_lines || entry.is_noop {
+        return entry.label.to_string().into_any();
+    }
+    let (upper, lower) = two_lines(&entry.label);
+    // An empty text would become a space, and scripts read the text.
+    let upper = (!upper.is_empty()).then(|| upper.to_owned());
+    view! { <span class="upper-line">{upper}</span><span class="lower-line">{lower.to_owned()}</span> }
+        .into_any()
 }
 
 /// Returns the words that the style sheet may write above an entry, and the same for a narrow one.

@@ -34,7 +34,7 @@ use crate::panels::handout::view::handout;
 use crate::panels::inspector::view::inspector_view_for;
 use crate::panels::logs::cell::cell_views;
 use crate::panels::logs::role::role_word;
-use crate::panels::logs::view::{LogView, logs_of, simple_log_view};
+use crate::panels::logs::view::{LogView, log_view, logs_of};
 use crate::panels::speech;
 use crate::panels::stage::figure::Tone;
 use crate::panels::stage::groups::GroupKind;
@@ -72,7 +72,7 @@ impl<'a> Screen<'a> {
         let (session, parts) = (&*session, session.course.parts().unwrap_or(Parts::ALL));
         let line = Narrator::default().update(session, 0.0, false);
         let (caption, statement) = (caption_view(&line, "", session).text, line.statement);
-        let (scene, logs) = (scene(session, parts), simple_log_view(session, None, COLUMNS));
+        let (scene, logs) = (scene(session, parts), log_view(session, COLUMNS));
         Screen { session, parts, caption, statement, scene, logs, place, compared: BTreeSet::new() }
     }
 
@@ -242,7 +242,7 @@ impl<'a> Screen<'a> {
         let (rows, names) = (self.logs.rows.clone(), self.session.names());
         let (printed, mut marks) = (handout(self.session).blocks, Vec::new());
         for (position, row) in rows.iter().enumerate() {
-            for cell in cell_views(row, None, None, 0) {
+            for cell in cell_views(row, None, None) {
                 let (index, mark) = (cell.entry.index, cell.picture.mark);
                 let hooks = cell.in_grid(&names, Parts::ALL).hooks;
                 let spoken = hooks
@@ -503,9 +503,8 @@ fn a_vote_that_arrives_after_the_win_is_in_neither_the_tally_nor_the_inspector()
 fn a_saved_picture_of_a_message_log_has_the_entries_of_the_screen() {
     let mut session = opened(&format!("#messages={EXAMPLE_LOG}"));
     session.read_recording(|| false);
-    let rows = logs_of(&session, None, COLUMNS, text::payload_label).rows;
-    let shown =
-        rows.iter().flat_map(|row| cell_views(row, None, None, 0)).map(|cell| cell.picture.mark.name());
+    let rows = logs_of(&session, COLUMNS, text::payload_label).rows;
+    let shown = rows.iter().flat_map(|row| cell_views(row, None, None)).map(|cell| cell.picture.mark.name());
     let saved = slide_logs(&session, &Scene::default(), &[])
         .pictures
         .into_iter()
@@ -525,8 +524,7 @@ fn the_verdict_does_not_deny_a_conflict_between_logs() {
     [ClusterMsg::Isolate(old.0), set("city", "Oslo")].into_iter().for_each(|action| session.update(action));
     session.update(PlaybackMsg::RunTo { at_us: 3_000_000 });
     session.update(ClusterMsg::Crash(old.0));
-    let terms =
-        BTreeSet::from_iter(simple_log_view(&session, None, 9).rows.iter().map(|row| row.cells[1].term));
+    let terms = BTreeSet::from_iter(log_view(&session, 9).rows.iter().map(|row| row.cells[1].term));
     let checks = checks_view(&session);
     assert_eq!((terms.len(), checks.verdict()), (2, "Promises kept"));
     assert!(

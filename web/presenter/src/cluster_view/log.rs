@@ -4,13 +4,15 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use mini_raft_core::raft::{EntryId, Index, Log, Payload};
+use mini_raft_core::raft::{Entry, EntryId, Index, Log, Payload};
 use mini_raft_core::sim::World;
 use mini_raft_sim::servers::{committed_up_to, log_of};
 
 use crate::analysis::data::has_only_term;
 use crate::analysis::membership::{MemberKind, member};
 use crate::graphics::entry::{EntryView, Mark};
+use crate::text::labels::snapshot_words;
+use crate::tr;
 
 /// The log of one node.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -22,11 +24,15 @@ pub struct LogRow {
     pub member: MemberKind,
     /// The last index in its snapshot, or 0 if it has none.
     pub snapshot: u64,
+    /// Whether a real node has only not reported the entries up to `snapshot`. It may still have them.
+    pub is_start_unreported: bool,
     pub last: u64,
     /// The state of its entries.
     pub reach: LogIndexes,
     /// What the leader knows of this log, if the node is its follower.
     pub progress: Option<LogProgress>,
+    /// The indexes that light up, because the node has just applied them.
+    pub just_applied: Range<u64>,
     /// The entries in view.
     pub cells: Vec<LogCell>,
     /// In a message log, what the messages prove of each of `cells`. It takes the place of their state.
@@ -130,12 +136,26 @@ impl LogRow {
         EntryView { label: cell.label.clone(), ..EntryView::new(cell.term, mark) }
     }
 
-    /// Returns the labels that are drawn, each with its index.
-    pub fn labels(&self) -> impl Iterator<Item = (u64, &Arc<str>)> {
-        self.cells
-            .iter()
-            .filter(|cell| cell.index > self.reach.only_terms)
-            .map(|cell| (cell.index, &cell.label))
+    /// Returns the label that is drawn at this index. That of a no-op is empty.
+    pub fn label_at(&self, index: u64) -> Option<&str> {
+        let cell = &self.cells[self.cells.binary_search_by_key(&index, |cell| cell.index).ok()?];
+        let label = if cell.is_noop { "" } else { &*cell.label };
+        (index > self.reach.only_terms).then_some(label)
+    }
+
+    /// Returns the words on the block before its first entry.
+    pub fn snapshot_words(&self) -> String {
+        if self.is_start_unreported {
+            // Translators: the first entries of a real server's log, which it has not sent to the page.
+            return tr!("1–{last} not reported", last = self.snapshot);
+        }
+        snapshot_words(self.snapshot)
+    }
+}
+
+impl LogCell {
+    pub(crate) fn new(entry: &Entry, label: Arc<str>) -> LogCell {
+        LogCell { index: entry.index.0, term: entry.term.0, label, is_noop: entry.payload == Payload::Noop }
     }
 }
 
@@ -180,6 +200,7 @@ pub fn log_rows(world: &World, range: Range<u64>, label: fn(&Payload) -> String)
             up: node.is_some(),
             member: member(world, machine.id()),
             snapshot: log.snapshot_id().index.0,
+            is_start_unreported: log.snapshot().is_none() && log.snapshot_id().index > Index::ZERO,
             last,
             reach: LogIndexes {
                 durable: node.map_or(last, |node| node.durable_index().0),
@@ -189,6 +210,7 @@ pub fn log_rows(world: &World, range: Range<u64>, label: fn(&Payload) -> String)
                 only_terms: given.last().map_or(0, |cell| cell.index),
             },
             progress: None,
+            just_applied: 0..0,
             cells,
             proofs: Vec::new(),
         });
@@ -212,12 +234,7 @@ fn cells<'a>(
                 _ => label(&entry.payload).into(),
             };
             labels.insert(entry.index, (&entry.payload, label.clone()));
-            LogCell {
-                index: entry.index.0,
-                term: entry.term.0,
-                label,
-                is_noop: entry.payload == Payload::Noop,
-            }
+            LogCell::new(entry, label)
         })
         .collect()
 }

@@ -34,6 +34,16 @@ impl MessageLog {
         (0..self.history.servers as u32).map(|node| self.row(node, at, &indexes)).collect()
     }
 
+    /// Returns the entry that a server has at this index.
+    pub(crate) fn cell_at(&self, node: u32, index: u64, at: Micros) -> Option<(LogCell, CellProof)> {
+        self.entries(node, at, &(index..index + 1)).first().map(|entry| (cell(entry), proof(entry)))
+    }
+
+    /// Returns the term of the entry that a server has at this index, if a message shows it.
+    pub(crate) fn term_at(&self, node: u32, index: u64, at: Micros) -> Option<u64> {
+        self.entries(node, at, &(index..index + 1)).first()?.term.map(unsigned)
+    }
+
     /// Returns the first line that sends the entry that a server has at this index.
     pub fn line_of_entry(&self, node: u32, index: u64, at: Micros) -> Option<u64> {
         self.entries(node, at, &(index..index + 1)).first()?.line

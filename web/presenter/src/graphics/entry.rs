@@ -57,6 +57,10 @@ pub struct EntryView {
     pub is_wrong: bool,
     /// A dark ring: voters compare it, because it is the last one of its log.
     pub is_decisive: bool,
+    /// A ring in its colour: the server has just applied it. The value that it has changed gets the same.
+    pub is_just_applied: bool,
+    /// Whether its label is broken into [`two_lines`], which makes it narrower.
+    pub has_two_lines: bool,
     /// Further attributes, for screen readers and scripts. An element keeps their names and their order.
     pub hooks: Vec<Attribute>,
 }
@@ -86,10 +90,26 @@ impl EntryView {
             ("data-unsynced", self.is_unsynced.then(String::new)),
             ("data-skipped", self.is_skipped.then(String::new)),
             ("data-safe", self.is_safe.map(|is_safe| if is_safe { "yes" } else { "no" }.to_owned())),
-            ("class", Some(if self.is_decisive { "entry decisive" } else { "entry" }.to_owned())),
+            ("class", Some(self.class().to_owned())),
             ("data-wrong", self.is_wrong.then(String::new)),
         ];
         attributes.extend_from_slice(&self.hooks);
         attributes
     }
+
+    fn class(&self) -> &'static str {
+        if self.is_decisive {
+            "entry decisive"
+        } else if self.is_just_applied {
+            "entry just-applied"
+        } else {
+            "entry"
+        }
+    }
+}
+
+/// Breaks a label after its key, or else after its first word: `name` and ` = Alice`. A single word takes the second line.
+pub fn two_lines(label: &str) -> (&str, &str) {
+    let at = [" = ", " += ", " "].into_iter().find_map(|sign| label.find(sign));
+    label.split_at(at.unwrap_or(0))
 }

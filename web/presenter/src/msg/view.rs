@@ -3,13 +3,6 @@
 /// A message that changes an option of a panel, and leaves the run alone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ViewMsg {
-    /// Sets the columns that the logs show.
-    LogWindow {
-        /// The first visible log index. `None` follows the end.
-        first: Option<u64>,
-        /// The number of columns that fit.
-        columns: u64,
-    },
     /// Sets the time span that the diagram shows.
     DiagramWindow(DiagramWindow),
     /// Sets the time span that the timeline shows, in microseconds. A span longer than the run shows all of it.

@@ -7,13 +7,9 @@ use crate::msg::{DiagramWindow, EventFilter, ViewMsg};
 const PLAY_SPAN_US: u64 = 1_200_000;
 /// Default delay for messages that the user delays, in milliseconds.
 const DELAY_MS_DEFAULT: u32 = 100;
-/// Number of columns in the log strip until the page reports how many fit.
-const LOG_COLUMNS_DEFAULT: u64 = 16;
 
 /// The options of the panels. The run does not depend on them.
 pub struct ViewOptions {
-    /// The columns of the log strip: the first index in view (`None` follows the end), and how many fit.
-    pub log_window: (Option<u64>, u64),
     /// The time span that the space-time diagram shows.
     pub diagram_window: DiagramWindow,
     /// The time span that the timeline shows, in microseconds. `None` shows the whole run.
@@ -29,7 +25,6 @@ pub struct ViewOptions {
 impl Default for ViewOptions {
     fn default() -> ViewOptions {
         ViewOptions {
-            log_window: (None, LOG_COLUMNS_DEFAULT),
             diagram_window: DiagramWindow::default(),
             timeline_window: None,
             event_filter: EventFilter::default(),
@@ -42,7 +37,6 @@ impl Default for ViewOptions {
 impl ViewOptions {
     pub(super) fn update(&mut self, msg: ViewMsg) {
         match msg {
-            ViewMsg::LogWindow { first, columns } => self.log_window = (first, columns),
             ViewMsg::DiagramWindow(window) => self.diagram_window = window,
             ViewMsg::TimelineWindow(window) => self.timeline_window = Some(window),
             ViewMsg::FilterEvents(filter) => self.event_filter = filter,

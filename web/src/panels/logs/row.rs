@@ -1,152 +1,164 @@
-//! The log of one node in the strip.
+//! The log of one server, with the note on what has happened to it.
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 use mini_raft_presenter::cluster_view::log::LogProgress;
-use mini_raft_presenter::panels::logs::axis::{AxisStart, GAP_PX, NAME_PX, START_PX, px};
-use mini_raft_presenter::panels::logs::cell::{BuiltColumns, LogCellView, cell_views};
-use mini_raft_presenter::panels::logs::role::without_vote;
+use mini_raft_presenter::panels::logs::cell::cell_views;
+use mini_raft_presenter::panels::logs::fit::{Fit, MarkPlace};
+use mini_raft_presenter::panels::logs::notes::{Compared, LogNote};
+use mini_raft_presenter::panels::logs::role::{is_latest_leader, role_word, without_vote};
+use mini_raft_presenter::panels::logs::side_column::SideColumn;
 use mini_raft_presenter::panels::logs::view::LogView;
+use mini_raft_presenter::tr;
 
+use super::cells::Cells;
+use super::controls::Controls;
+use super::side_column::side_cells;
+use crate::panels::by_hand::places;
 use crate::state::use_shared;
-use crate::ui::{Entry, For, named};
+use crate::ui::{Entry, node_name, sentence};
 
-/// How far a frame reaches beyond its entries on each side.
-const FRAME_PADDING_PX: f64 = 2.0;
-
-/// The part of the view that determines the positions in all rows and the selected entry. It changes less often than
-/// the whole view.
-#[derive(Clone, Copy)]
-pub(super) struct Columns {
-    pub(super) start: Memo<AxisStart>,
-    pub(super) built: Memo<BuiltColumns>,
-    pub(super) selected: Memo<Option<(u32, u64)>>,
-    /// How far the strip has scrolled by itself to follow the longest log.
-    pub(super) passed_px: Memo<f64>,
-}
-
-/// The name and the log of a node: its snapshot, its entries, frames around the entries that led to the selected event,
-/// and the leader's `match_index` and `next_index` for it.
+/// One row of the grid: a server's name and role, its snapshot and entries, the leader's indexes for it, and its vote.
 #[component]
-pub(super) fn Row(view: Signal<LogView>, node: u32, columns: Columns) -> impl IntoView {
+pub(super) fn Row(
+    view: Signal<LogView>,
+    beside: Memo<Vec<SideColumn>>,
+    node: u32,
+    fit: Memo<Fit>,
+    controls: Controls,
+) -> impl IntoView {
     let shared = use_shared();
-    let row =
-        Memo::new(move |_| view.read().rows.iter().find(|row| row.node == node).cloned().unwrap_or_default());
+    let row = Memo::new(move |_| view.read().rows.get(node as usize).cloned().unwrap_or_default());
+    let note = Memo::new(move |_| view.read().notes.get(node as usize).cloned().unwrap_or_default());
+    let selected = Memo::new(move |_| view.read().selected);
     let last_safe_index = Memo::new(move |_| shared.what_if.read().safe.get(node as usize).copied());
-    let causes = Memo::new(move |_| {
-        let causes = shared.causes.read();
-        let own = causes.entries.iter().filter(|(whose, ..)| *whose == node);
-        own.map(|(_, first, last)| (*first, *last)).collect::<Vec<_>>()
+    let cells = Memo::new(move |_| {
+        let mut cells = cell_views(&row.read(), last_safe_index.get(), selected.get());
+        let note = note.read();
+        cells.iter_mut().for_each(|cell| note.mark(cell));
+        cells
     });
     let snapshot = Memo::new(move |_| row.read().snapshot);
-    let progress = Memo::new(move |_| row.read().progress);
-    let without_vote = Memo::new(move |_| without_vote(&row.read()));
-    let is_leader = move || (view.read().leader == Some(node)).to_string();
-    let cells = Memo::new(move |_| {
-        cell_views(&row.read(), last_safe_index.get(), columns.selected.get(), columns.built.get().shift)
+    // The words beside the name: tags that have no room in the server's badge on the stage; or else that it has no
+    // vote, unless a lesson's question is open; or else its role.
+    let role = Memo::new(move |_| {
+        let tag = shared.scene.read().faces.get(node as usize).and_then(|face| face.tag_in_row());
+        let role = match without_vote(&row.read()) {
+            Some(word) if !shared.has_open_question.get() => Some(word),
+            _ => role_word(node, &shared.stage.read(), shared.parts.get()),
+        };
+        tag.or(role.map(str::to_owned))
     });
-    let first = move || row.read().cells.first().map_or(0, |cell| cell.index);
-    // A log that has fallen behind would look empty, as if a crash had erased it.
-    let end_out_of_sight = Memo::new(move |_| {
-        let last = row.read().last;
-        let end_px = columns.start.get().left_px(last + 1) - GAP_PX;
-        (last > 0 && end_px <= columns.passed_px.get() + NAME_PX).then_some(last)
+    let leads = move || shared.shows(Part::Roles) && is_latest_leader(node, &shared.stage.read());
+    let progress = Memo::new(move |_| {
+        let progress = row.read().progress?;
+        shared.shows(Part::ReplicationMarks).then_some(progress)
     });
-    let end_note = move || {
-        let words = format!(" ← up to entry {}", end_out_of_sight.get()?);
-        Some(view! { <span class="logs-behind" translate="yes">{words}</span> })
+    // A lecture offers its moves only at single entries, because a click on a fold opens it.
+    let column = move |index| {
+        let fit = fit.read();
+        fit.column_at(index).filter(|column| !column.is_fold).map(|_| fit.line_before(index))
+    };
+    let line_after = move || fit.read().line_after(row.read().last).to_string();
+    // The entries that led to the selected event.
+    let frames = move || {
+        let causes = shared.causes.read();
+        let own = causes.entries.iter().filter(|(whose, ..)| *whose == node);
+        own.map(|(_, first, last)| frame(*first, *last, &fit.read())).collect_view()
     };
     view! {
-        <div class="logs-row" role="row" data-down=move || (!row.read().up).to_string()>
-            <span translate="no" class="logs-name" role="rowheader" data-leader=is_leader>
-                {move || shared.names.read().node(node)}
-                {move || without_vote.get().map(|word| view! { " " <small translate="yes">{word}</small> })}
-                {end_note}
+        <div
+            class="simple-row"
+            role="row"
+            data-down=move || (!row.read().up).to_string()
+            class:framed=move || view.read().framed.contains(&node)
+            data-recedes=move || view.read().receding.contains(&node)
+            style=("--end", line_after)
+        >
+            <span class="simple-name" role="rowheader" data-leader=move || leads().to_string()>
+                <span translate="no" class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
+                    {node_name(node)}
+                </span>
+                " "
+                <small>{move || role.get()}</small>
             </span>
-            <Show when=move || { snapshot.get() > 0 }><Snapshot last=snapshot columns/></Show>
-            <div class="logs-cells" role="presentation" style:left=move || px(columns.start.get().left_px(first()))>
-                <Cells cells/>
-            </div>
-            // After the cells, so that frames and marks are drawn over them.
-            {move || {
-                causes.read().iter().map(|(first, last)| view! { <Frame first=*first last=*last columns/> }).collect_view()
-            }}
-            <Show when=move || progress.read().is_some()><Marks node progress columns/></Show>
+            <span
+                class="simple-snapshot"
+                class:snapshot=move || { snapshot.get() > 0 }
+                class:unreported=move || row.read().is_start_unreported
+                role=move || if snapshot.get() == 0 { "presentation" } else { "gridcell" }
+                style:grid-column-end=move || fit.read().line_after(snapshot.get()).to_string()
+            >
+                {move || (snapshot.get() > 0).then(|| row.read().snapshot_words())}
+            </span>
+            <Cells view row cells fit controls/>
+            {move || (shared.is_by_hand.get() && !shared.shows(Part::Laboratory)).then(|| places(node, column))}
+            <i class="simple-earlier" aria-hidden="true" hidden=move || row.read().last == 0></i>
+            {frames}
+            {move || progress.get().map(|progress| marks(node, progress, &fit.read()))}
+            {move || side_cells(&beside.read(), node)}
+            {move || spoken(note.get())}
+            {move || below(note.get(), &fit.read())}
         </div>
     }
 }
 
-/// The block that stands for the entries in a snapshot.
-#[component]
-fn Snapshot(last: Memo<u64>, columns: Columns) -> impl IntoView {
-    view! {
-        <span
-            class="snapshot logs-snapshot"
-            role="gridcell"
-            style:left=px(NAME_PX + START_PX)
-            style:width=move || px(columns.start.get().snapshot_px(last.get()))
-        >
-            <span>{move || format!("snapshot 1–{}", last.get())}</span>
-        </span>
-    }
+/// A bar runs under the entries up to `match_index`, and an arrow points at the place of `next_index`.
+fn marks(node: u32, LogProgress { next_index, match_index }: LogProgress, fit: &Fit) -> AnyView {
+    let first = fit.columns.first().map_or(next_index, |column| column.first);
+    let bar = (match_index >= first).then(|| mark("match", node, match_index, fit.place(first, match_index)));
+    let arrow =
+        (next_index >= first).then(|| mark("next", node, next_index, fit.place(next_index, next_index)));
+    (bar, arrow).into_any()
 }
 
-/// The entries of one log. Each keeps its element for as long as its key is among the cells.
-#[component]
-pub(super) fn Cells(cells: Memo<Vec<LogCellView>>) -> impl IntoView {
-    let shared = use_shared();
-    let keys = move || cells.read().iter().map(|cell| cell.key).collect::<Vec<_>>();
-    let entry = move |key: u64| {
-        // A cell has no view once its entry has left the strip.
-        let cell = Memo::new(move |_| cells.read().iter().find(|cell| cell.key == key).cloned());
-        let view = Memo::new(move |_| {
-            cell.read()
-                .as_ref()
-                .map(|cell| cell.in_grid(&shared.names.read(), shared.parts.get()))
-                .unwrap_or_default()
-        });
-        view! { <Entry view/> }
-    };
-    view! { <For each=keys key=|key| *key children=entry/> }
+fn mark(name: &'static str, node: u32, index: u64, place: MarkPlace) -> impl IntoView {
+    let title =
+        tr!("{field} of {server}: {index}", field = format!("{name}_index"), server = node_name(node)());
+    view! { <i class=format!("{name}-mark") role="presentation" data-mark=name title=title style:grid-column=place.columns style:margin-inline=place.margins></i> }
 }
 
-/// A frame around entries that led to the selected event.
-#[component]
-fn Frame(first: u64, last: u64, columns: Columns) -> impl IntoView {
-    let left = move |index| columns.start.get().left_px(index);
-    view! {
-        <i
-            class="logs-lit"
-            role="presentation"
-            style:left=move || px(left(first) - FRAME_PADDING_PX)
-            style:width=move || px((left(last + 1) - left(first) - GAP_PX + 2.0 * FRAME_PADDING_PX).max(0.0))
-        ></i>
-    }
+fn frame(first: u64, last: u64, fit: &Fit) -> Option<AnyView> {
+    let is_drawn = fit.line_before(first) < fit.line_after(last);
+    let place = fit.place(first, last);
+    is_drawn.then(|| view! { <i class="logs-lit" role="presentation" style:grid-column=place.columns style:margin-inline=place.margins></i> }.into_any())
 }
 
-/// The leader's knowledge of this log: a bar runs under the entries that are known to match, and an arrow points at the
-/// next entry that the leader will send.
-#[component]
-fn Marks(node: u32, progress: Memo<Option<LogProgress>>, columns: Columns) -> impl IntoView {
-    let match_index = move || progress.get().map_or(0, |progress| progress.match_index);
-    let next_index = move || progress.get().map_or(0, |progress| progress.next_index);
-    let left = move |index| columns.start.get().left_px(index);
-    let bar_left = move || left(columns.built.get().first);
-    view! {
-        <i
-            class="match-mark"
-            role="presentation"
-            data-mark="match"
-            title=move || named(&format!("match_index of node-{node}: {}", match_index()))
-            style:left=move || px(bar_left())
-            style:width=move || px((left(match_index() + 1) - GAP_PX - bar_left()).max(0.0))
-        ></i>
-        <i
-            class="next-mark"
-            role="presentation"
-            data-mark="next"
-            title=move || named(&format!("next_index of node-{node}: {}", next_index()))
-            hidden=move || { next_index() < columns.start.get().origin }
-            style:left=move || px(left(next_index()))
-        ></i>
-    }
+/// A note for screen readers.
+fn spoken(note: LogNote) -> Option<AnyView> {
+    (!note.sentence.is_empty()).then(|| {
+        view! { <span class="for-screen-readers" role="gridcell">{sentence(note.sentence)}</span> }.into_any()
+    })
+}
+
+/// The part of a note that stands below the log. It lies in the gap before the next row, so that no other row moves.
+fn below(LogNote { name, below, .. }: LogNote, fit: &Fit) -> AnyView {
+    (!below.is_empty())
+        .then(|| {
+            view! {
+                <div class="simple-below" aria-hidden="true">
+                    <div class="simple-name"><small>{sentence(name)}</small></div>
+                    {below.into_iter().map(|other| in_columns(other, fit)).collect_view()}
+                </div>
+            }
+        })
+        .into_any()
+}
+
+/// Puts a compared entry below the columns of its indexes.
+fn in_columns(other: Compared, fit: &Fit) -> AnyView {
+    let start =
+        if other.is_snapshot() { Fit::SNAPSHOT_LINE } else { fit.line_before(*other.indexes.start()) };
+    let end = fit.line_after(*other.indexes.end());
+    view! { <span style:grid-column=format!("{start} / {end}")>{compared(other)}</span> }.into_any()
+}
+
+fn compared(Compared { entry, agrees, .. }: Compared) -> AnyView {
+    view! { {agrees.map(equality_sign)}<Entry view=entry/> }.into_any()
+}
+
+/// Draws = or ≠. Some fonts put the stroke of ≠ beside the lines.
+pub(super) fn equality_sign(agrees: bool) -> impl IntoView {
+    let lines = if agrees { "M4 6h8M4 10h8" } else { "M4 6h8M4 10h8M10 3L6 13" };
+    view! { <svg class="log-sign" viewBox="0 0 16 16" data-agrees=agrees.to_string()><path d=lines></path></svg> }
 }

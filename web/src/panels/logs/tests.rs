@@ -2,12 +2,14 @@
 
 use leptos::prelude::*;
 use mini_raft_presenter::cluster_view::log::{LogCell, LogIndexes, LogProgress, LogRow};
-use mini_raft_presenter::msg::{Msg, Selection, SelectionMsg};
-use mini_raft_presenter::panels::logs::axis::{Axis, AxisStart, COLUMN_PX};
+use mini_raft_presenter::msg::{Msg, PageView, Selection, SelectionMsg};
+use mini_raft_presenter::panels::logs::fit::fit;
+use mini_raft_presenter::panels::logs::focus::Focus;
 use mini_raft_presenter::panels::logs::view::LogView;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::LogStrip;
+use super::Picture;
+use crate::state::use_preferences;
 use crate::test_support::{Mounted, attribute, settled};
 
 fn cells(indexes: std::ops::RangeInclusive<u64>) -> Vec<LogCell> {
@@ -28,7 +30,8 @@ fn logs() -> LogView {
     };
     let progress = Some(LogProgress { next_index: 18, match_index: 16 });
     LogView {
-        axis: Axis { start: AxisStart { origin: 1, has_snapshot: false, column_px: COLUMN_PX }, last: 17 },
+        first: 14,
+        last: 17,
         built: (14, 17),
         leader: Some(0),
         selected: None,
@@ -39,7 +42,11 @@ fn logs() -> LogView {
 
 async fn strip_of(logs: LogView) -> (RwSignal<LogView>, Mounted) {
     let view = RwSignal::new(logs);
-    let mounted = Mounted::new(move || view! { <LogStrip view/> });
+    let mounted = Mounted::new(move || {
+        use_preferences().view.set(PageView::Laboratory);
+        let fitted = Memo::new(move |_| LogView { fit: fit(&view.read(), 800.0, false), ..view.get() });
+        view! { <Picture view=fitted focus=RwSignal::new(Focus::default()) width_px=RwSignal::new(0.0)/> }
+    });
     settled().await;
     (view, mounted)
 }
@@ -87,20 +94,19 @@ async fn an_entry_of_another_term_takes_the_place_of_a_removed_one() {
 
 #[wasm_bindgen_test]
 async fn cells_that_come_into_view_are_in_order_and_show_no_stale_content() {
-    let view = RwSignal::new(logs());
-    let mounted = Mounted::new(move || view! { <LogStrip view/> });
+    let (view, mounted) = strip_of(logs()).await;
     view.update(|view| view.selected = Some((0, 15)));
     for range in [14..=17, 16..=19, 12..=15, 40..=43, 39..=44, 41..=42] {
         view.update(|view| {
             view.rows[0].cells = cells(range.clone());
+            view.built = range.clone().into_inner();
+            view.rows[0].last = *range.end();
             view.rows[0].reach =
                 LogIndexes { durable: 42, committed: 41, known: 16, applied: 16, only_terms: 0 };
         });
         settled().await;
         let shown = mounted.all("[data-log^='node-0:']");
         assert_eq!(shown.len(), range.clone().count());
-        let left = logs().axis.start.left_px(*range.start());
-        assert_eq!(attribute(&mounted.find(".logs-row .logs-cells"), "style"), format!("left: {left}px;"));
         for (cell, index) in shown.iter().zip(range.clone()) {
             let (state, spoken) = match index {
                 ..=16 => ("applied", "known as committed"),
@@ -156,9 +162,11 @@ async fn a_click_and_arrow_keys_choose_an_entry() {
 #[wasm_bindgen_test]
 async fn a_snapshot_replaces_the_first_entries() {
     let mut logs = logs();
-    logs.axis.start = AxisStart { origin: 14, has_snapshot: true, column_px: COLUMN_PX };
     logs.rows[0].snapshot = 13;
-    let (_, mounted) = strip_of(logs).await;
-    assert_eq!(mounted.find(".logs-snapshot").text_content().as_deref(), Some("snapshot 1–13"));
-    assert_eq!(mounted.count(".logs-snapshot"), 1);
+    let (view, mounted) = strip_of(logs).await;
+    assert_eq!(mounted.find(".snapshot").text_content().as_deref(), Some("snapshot 1–13"));
+    assert_eq!(mounted.count(".snapshot"), 1);
+    view.update(|view| view.rows[0].is_start_unreported = true);
+    settled().await;
+    assert_eq!(mounted.find(".snapshot").text_content().as_deref(), Some("1–13 not reported"));
 }

@@ -12,7 +12,7 @@ use super::by_hand::LastChecked;
 use super::experiment::Experiment;
 use super::faq::{Answer, LatencySlider};
 use super::inspector::Inspector;
-use super::logs::SimpleLogs;
+use super::logs::Logs;
 use super::settings::TimerSettings;
 use super::stage::Footer;
 use super::state_machines::SimpleData;
@@ -36,7 +36,7 @@ pub fn SimpleSidebar() -> impl IntoView {
             <Show when=move || view.get() == PageView::Play><Headline/><Experiment/></Show>
             {move || shared.faq_entry.get().map(|entry| view! { <Answer entry/> })}
             <Show when=move || shared.shows(Part::TimerSettings)><TimerSettings/></Show>
-            <SimpleLogs/>
+            <Logs/>
             <Footer/>
             <LastChecked/>
             <SimpleData/>

@@ -153,10 +153,7 @@ fn blocks(session: &PageSession, logs: &[LogRow], first: u64, last: u64) -> Vec<
 /// A snapshot takes only its last cell in a block.
 fn cell(row: &LogRow, index: u64, ends_block: bool) -> Option<EntryView> {
     if index == row.snapshot || (index < row.snapshot && ends_block) {
-        return Some(EntryView {
-            label: text::labels::snapshot_words(row.snapshot).into(),
-            ..EntryView::default()
-        });
+        return Some(EntryView { label: row.snapshot_words().into(), ..EntryView::default() });
     }
     row.picture_at(index)
 }

@@ -1,19 +1,18 @@
-//! Fits the logs of Play and Learn into their width. The widths here estimate those of `style/logs/simple.css`, in units of
-//! the font size.
+//! Fits the logs into their width. The widths here estimate those of `style/logs.css`, in units of the font size.
 
+use super::columns::{Column, total_em};
+use super::picture::RECENT_INDEXES;
 use super::side_column::total_width_em;
+use super::stretches::Stretch;
 use super::view::LogView;
-use crate::cluster_view::log::LogRow;
+use crate::graphics::entry::{EntryView, two_lines};
 use crate::graphics::text_width::{regular_width, text_width};
-use crate::text::labels::snapshot_words;
 
 const NAME_EM: f64 = 5.4;
 /// The widest name for which that has room.
 const NAME_TEXT_EM: f64 = 4.4;
 /// A snapshot without its words.
-const SNAPSHOT_EM: f64 = 1.74;
-/// The words of a snapshot are measured with this index, which stands for any of one digit.
-const SAMPLE_SNAPSHOT_INDEX: u64 = 9;
+const SNAPSHOT_EM: f64 = 1.3;
 /// An entry that shows only its term.
 const TERM_EM: f64 = 2.0;
 /// What a crown adds, or the gap before a label.
@@ -28,17 +27,26 @@ const MARK_EM: f64 = 7.5;
 const MARK_FONT_EM: f64 = 0.68;
 /// The room after logs that have no such mark.
 const NO_MARK_EM: f64 = 1.0;
-/// Longer labels are cut.
+/// Longer labels are shortened.
 const LABEL_EM_MAX: f64 = 9.0;
-/// The smallest fonts for labels and for terms, and the font of logs that scroll.
+const SELECTED_LABEL_EM_MAX: f64 = 14.0;
+/// The margin, the border and the padding of an entry in folded logs.
+const FRAME_EM: f64 = 0.9;
+/// The estimate is too small for = and for digits in a wide font, and a folded column cannot grow.
+const VALUE_WIDTH_FACTOR: f64 = 1.11;
+/// The font of folded logs grows with the width, within limits.
+const FOLDED_WIDTH_EM: f64 = 42.0;
+const FOLDED_PX_MIN: f64 = 12.0;
+const FOLDED_PX_MAX: f64 = 17.0;
+/// The smallest fonts for labels and for terms, and for the labels of long logs.
 const LABEL_PX_MIN: f64 = 11.5;
 const TERM_PX_MIN: f64 = 11.0;
-const SCROLLING_PX: f64 = 13.0;
-/// Maximum length of logs that scroll rather than lose their labels.
+const LONG_LOG_PX_MIN: f64 = 13.0;
+/// Maximum length of logs that keep a small font rather than lose their labels.
 const SHORT_LOG: usize = 6;
 
 /// How the logs are drawn.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Fit {
     /// The largest font with which they fit, in CSS pixels.
     pub font_px: f64,
@@ -46,24 +54,77 @@ pub struct Fit {
     pub is_narrow: bool,
     /// Whether they are too long for the width.
     pub scrolls: bool,
-    /// The widths of the names, the snapshots and each index, as CSS. A browser without `subgrid` needs them.
-    pub columns: String,
+    /// Whether they are too long to be drawn whole.
+    pub(super) needs_folds: bool,
+    /// Whether the columns have exactly their widths, entries have two lines, and there may be folds.
+    pub is_folded: bool,
+    /// The widths of the two columns before the entries: the names, and the snapshots.
+    leading_em: [f64; 2],
+    pub columns: Vec<Column>,
 }
 
-/// Returns the largest picture that shows all columns. Logs that are too long for that scroll.
+/// The values of `grid-column` and `margin-inline` for a mark along a log.
+pub struct MarkPlace {
+    pub columns: String,
+    pub margins: String,
+}
+
+impl Fit {
+    /// The line of the CSS grid at which the snapshots begin. The names are before it, and the entries after the next.
+    pub const SNAPSHOT_LINE: u64 = 2;
+
+    /// Returns the widths of all columns of the grid, as CSS.
+    pub fn widths(&self) -> Vec<String> {
+        let entries = self.columns.iter().map(|column| column.width_em);
+        self.leading_em.into_iter().chain(entries).map(|width| format!("{width:.2}em")).collect()
+    }
+
+    pub fn column_at(&self, index: u64) -> Option<Column> {
+        self.columns.iter().copied().find(|column| column.contains(index))
+    }
+
+    pub fn fold_at(&self, index: u64) -> Option<Column> {
+        self.column_at(index).filter(|column| column.is_fold)
+    }
+
+    /// Returns the line of the grid at the left of the column with this index.
+    pub fn line_before(&self, index: u64) -> u64 {
+        Fit::SNAPSHOT_LINE + 1 + self.columns.partition_point(|column| column.last < index) as u64
+    }
+
+    /// Returns the line of the grid at the right of the column with this index.
+    pub fn line_after(&self, index: u64) -> u64 {
+        Fit::SNAPSHOT_LINE + 1 + self.columns.partition_point(|column| column.first <= index) as u64
+    }
+
+    /// Returns the place of a mark at these indexes. Of a fold, it covers only their share.
+    pub fn place(&self, first: u64, last: u64) -> MarkPlace {
+        let share_em = |fold: Column, count: u64| fold.width_em * count as f64 / fold.count() as f64;
+        let left = self.fold_at(first).map_or(0.0, |fold| share_em(fold, first - fold.first));
+        let right = self.fold_at(last).map_or(0.0, |fold| share_em(fold, fold.last - last));
+        let start = self.line_before(first);
+        let end = self.line_after(last).max(start + 1);
+        MarkPlace { columns: format!("{start} / {end}"), margins: format!("{left:.2}em {right:.2}em") }
+    }
+}
+
+/// Returns the largest picture that has a column for each recent index.
 ///
-/// Short logs keep their labels, even in a small font, unless their entries are a question's choices.
-/// Longer ones show only their terms if the labels would need too
-/// small a font and the terms alone fit. All others keep their labels, and scroll if they must.
+/// Short logs keep their labels, even in a small font, unless their entries are a question's choices. Longer ones show
+/// only their terms if the labels would need too small a font and the terms alone fit. All others keep their labels.
 pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
-    let (first, _) = view.built;
-    let labels_em = label_widths(view);
-    let has_snapshot = view.rows.iter().any(|row| (1..=first).contains(&row.snapshot));
-    let snapshot =
-        if has_snapshot { SNAPSHOT_EM + regular_width(&snapshot_words(SAMPLE_SNAPSHOT_INDEX)) } else { 0.0 };
+    let (first, last) = view.built;
+    // No width has room for more, however many entries were removed.
+    let indexes = first..=last.min(view.last + 2 * RECENT_INDEXES);
+    let labels_em: Vec<f64> = indexes.clone().map(|index| widest_label(view, index)).collect();
+    let mut snapshot: f64 = 0.0;
+    for row in view.rows.iter().filter(|row| row.snapshot > 0) {
+        let covered_em = (row.snapshot + 1).saturating_sub(first) as f64 * TERM_EM;
+        snapshot = snapshot.max(SNAPSHOT_EM + text_width(&row.snapshot_words()) - covered_em);
+    }
     let votes = total_width_em(&view.beside);
-    let marks = view.marks.iter().map(|words| mark_width(words)).fold(NO_MARK_EM, f64::max);
-    let names = NAME_EM + (text_width(&view.widest_name) - NAME_TEXT_EM).max(0.0);
+    let marks = marks_width(view);
+    let names = names_width(view);
     let as_terms = names + snapshot + labels_em.len() as f64 * TERM_EM + marks;
     let with_labels = as_terms + labels_em.iter().sum::<f64>();
 
@@ -71,41 +132,106 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     let labels_px = largest_font_px(width_px, with_labels, votes);
     let is_short = labels_em.len() <= SHORT_LOG;
     let terms_fit = width_px / (as_terms - marks) >= TERM_PX_MIN;
-    let (font_px, is_narrow) = if is_short && (labels_px >= LABEL_PX_MIN || !view.are_entries_choices) {
+    let (font_px, is_narrow) = if is_short && (labels_px >= LABEL_PX_MIN || !view.are_terms_choices) {
         (labels_px.max(LABEL_PX_MIN), false)
-    } else if may_drop_labels && labels_px < SCROLLING_PX && terms_fit {
+    } else if may_drop_labels && labels_px < LONG_LOG_PX_MIN && terms_fit {
         (terms_px.max(TERM_PX_MIN), true)
     } else {
-        (labels_px.max(SCROLLING_PX), false)
+        (labels_px.max(LONG_LOG_PX_MIN), false)
     };
 
-    let entries = labels_em.iter().map(|label| if is_narrow { TERM_EM } else { TERM_EM + label });
-    let columns: Vec<String> =
-        [names, snapshot].into_iter().chain(entries).map(|width| format!("{width:.2}em")).collect();
-    let fitting_px = if is_narrow { terms_px } else { labels_px };
-    Fit { font_px, is_narrow, scrolls: font_px > fitting_px, columns: columns.join(" ") }
+    let widths = labels_em.iter().map(|label| if is_narrow { TERM_EM } else { TERM_EM + label });
+    let columns = indexes.zip(widths).map(|(index, width)| Column::single(index, width)).collect();
+    let scrolls = font_px > if is_narrow { terms_px } else { labels_px };
+    // In these two cases, the style sheet makes the votes narrower instead.
+    let is_squeezed = is_narrow || (is_short && view.notes.iter().any(|note| note.decisive.is_some()));
+    // Side columns have their own padding, so the logs can do without the room after them.
+    let just_fits = votes > 0.0 && font_px <= largest_font_px(width_px, with_labels - NO_MARK_EM, votes);
+    let needs_folds = scrolls && !just_fits && !is_squeezed && view.last >= view.first;
+    Fit { font_px, is_narrow, scrolls, needs_folds, is_folded: false, leading_em: [names, snapshot], columns }
 }
 
-/// Returns the width of the widest label in each column, among the logs' entries and those compared with them.
-fn label_widths(view: &LogView) -> Vec<f64> {
-    let (first, last) = view.built;
-    let mut widths = vec![0.0; (last + 1).saturating_sub(first) as usize];
-    let own = view.rows.iter().flat_map(LogRow::labels).map(|(index, label)| (index, label_width(label)));
-    let below = view.notes.iter().flat_map(|note| &note.below);
-    let below =
-        below.map(|compared| (*compared.indexes.start(), label_width(&compared.entry.label) + SIGN_EM));
-    for (index, width) in own.chain(below) {
-        if let Some(column) = index.checked_sub(first)
-            && let Some(widest) = widths.get_mut(column as usize)
-        {
-            *widest = width.max(*widest);
+/// How folded logs divide their width.
+pub(super) struct FoldedRoom {
+    font_px: f64,
+    leading_em: [f64; 2],
+    /// What is left for the entries.
+    pub columns_em: f64,
+}
+
+impl FoldedRoom {
+    pub(super) fn new(view: &LogView, stretches: &[Stretch], width_px: f64) -> FoldedRoom {
+        let font_px = (width_px / FOLDED_WIDTH_EM).clamp(FOLDED_PX_MIN, FOLDED_PX_MAX).floor();
+        let mut snapshot: f64 = 0.0;
+        for row in view.rows.iter().filter(|row| row.snapshot > 0) {
+            let words = row.snapshot_words();
+            let (upper, lower) = two_lines(&words);
+            let covered = stretches.iter().filter(|stretch| stretch.last <= row.snapshot).count();
+            let needed = FRAME_EM + text_width(upper).max(text_width(lower));
+            snapshot = snapshot.max(needed - covered as f64 * TERM_EM);
         }
+        let names = names_width(view);
+        let votes = total_width_em(&view.beside) * VOTE_FONT_EM.max(TERM_PX_MIN / font_px);
+        let columns_em = width_px / font_px - names - snapshot - votes - marks_width(view);
+        FoldedRoom { font_px, leading_em: [names, snapshot], columns_em }
     }
-    widths
+
+    pub(super) fn fit(self, columns: Vec<Column>) -> Fit {
+        let FoldedRoom { font_px, leading_em, columns_em } = self;
+        let scrolls = total_em(&columns) > columns_em;
+        Fit { font_px, is_narrow: false, scrolls, needs_folds: true, is_folded: true, leading_em, columns }
+    }
+}
+
+/// Returns the width of an index in folded logs, or `None` if only snapshots cover it.
+pub(super) fn two_line_width(view: &LogView, index: u64) -> Option<f64> {
+    let own = view.rows.iter().filter_map(|row| row.picture_at(index)).map(|entry| {
+        let (upper, lower) = if entry.is_noop { ("", "") } else { two_lines(&entry.label) };
+        let crown = if entry.is_noop { CROWN_EM } else { 0.0 };
+        (term_width(&entry) + crown + regular_width(upper)).max(value_width(lower))
+    });
+    let below =
+        compared_at(view, index).map(|entry| 2.0 * SIGN_EM + term_width(entry) + regular_width(&entry.label));
+    let empty = (index > view.last).then_some(TERM_EM);
+    let widest = own.chain(below).chain(empty).reduce(f64::max)?;
+    Some(FRAME_EM + widest.min(label_em_max(view, index)))
+}
+
+fn value_width(line: &str) -> f64 {
+    VALUE_WIDTH_FACTOR * text_width(line.trim_start())
+}
+
+fn term_width(entry: &EntryView) -> f64 {
+    regular_width("t") + regular_width(&entry.term_text()) + GAP_EM
+}
+
+/// Returns the width of the widest label at an index, among the logs' entries and those compared with them.
+fn widest_label(view: &LogView, index: u64) -> f64 {
+    let own = view.rows.iter().filter_map(|row| row.label_at(index)).map(label_width);
+    let below = compared_at(view, index).map(|entry| label_width(&entry.label) + SIGN_EM);
+    own.chain(below).fold(0.0, f64::max).min(label_em_max(view, index))
+}
+
+fn compared_at(view: &LogView, index: u64) -> impl Iterator<Item = &EntryView> {
+    let below = view.notes.iter().flat_map(|note| &note.below);
+    below.filter(move |other| other.indexes == (index..=index)).map(|other| &other.entry)
+}
+
+fn label_em_max(view: &LogView, index: u64) -> f64 {
+    let is_selected = view.selected.is_some_and(|(_, selected)| selected == index);
+    if is_selected { SELECTED_LABEL_EM_MAX } else { LABEL_EM_MAX }
 }
 
 fn label_width(label: &str) -> f64 {
-    if label.is_empty() { CROWN_EM } else { (GAP_EM + text_width(label)).min(LABEL_EM_MAX) }
+    if label.is_empty() { CROWN_EM } else { GAP_EM + text_width(label) }
+}
+
+fn names_width(view: &LogView) -> f64 {
+    NAME_EM + (text_width(&view.widest_name) - NAME_TEXT_EM).max(0.0)
+}
+
+fn marks_width(view: &LogView) -> f64 {
+    view.marks.iter().map(|words| mark_width(words)).fold(NO_MARK_EM, f64::max)
 }
 
 fn mark_width(words: &str) -> f64 {
@@ -122,7 +248,7 @@ fn largest_font_px(width_px: f64, logs_em: f64, votes_em: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster_view::log::LogCell;
+    use crate::cluster_view::log::{LogCell, LogRow};
 
     /// Figure 7 fits a phone.
     #[test]
@@ -133,7 +259,10 @@ mod tests {
             LogView { built: (1, last), rows: vec![row], ..LogView::default() }
         };
         assert!(fit(&logs(12), 358.0, true).is_narrow);
-        assert_eq!(fit(&logs(12), 358.0, true).columns, format!("5.40em 0.00em{}", " 2.00em".repeat(12)));
+        assert_eq!(
+            fit(&logs(12), 358.0, true).widths().join(" "),
+            format!("5.40em 0.00em{}", " 2.00em".repeat(12))
+        );
         for (last, width_px) in [(12, 1_900.0), (4, 358.0), (40, 358.0), (0, 358.0)] {
             assert!(!fit(&logs(last), width_px, true).is_narrow, "{last} in {width_px}");
         }

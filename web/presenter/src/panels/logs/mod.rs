@@ -1,14 +1,24 @@
-//! The log strip, with one row for the log of each node.
+//! The logs of all servers, with a row for each.
+//!
+//! [`picture::log_picture`] builds what every view draws. Logs that do not [`fit`] their width are folded like a diff:
+//! [`stretches`] finds where a fold must end, [`columns`] gives the remaining room to single entries, and [`fold`] says
+//! what a fold shows.
 
 mod answer_columns;
-pub mod axis;
 pub mod cell;
 mod client_session;
+pub mod columns;
 pub mod fit;
+pub mod focus;
+pub mod fold;
+#[cfg(test)]
+mod fold_tests;
 pub mod notes;
+pub mod picture;
 mod reason;
 pub mod role;
 pub mod side_column;
+pub mod stretches;
 pub mod subject;
 #[cfg(test)]
 mod truth_tests;

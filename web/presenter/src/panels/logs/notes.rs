@@ -10,6 +10,7 @@ use mini_raft_core::sim::{Machine, World};
 use mini_raft_sim::servers::log_of;
 
 use super::cell::LogCellView;
+use super::fit::Fit;
 use crate::analysis::Analysis;
 use crate::analysis::data::{Repeat, has_only_term, repeat};
 use crate::analysis::logs::LogNews;
@@ -69,6 +70,30 @@ impl LogNote {
         picture.is_decisive = self.decisive == Some(entry.index);
         picture.is_skipped = self.skipped.contains(&entry.index);
     }
+
+    /// Shortens the line below the log for the columns of folded logs. A removed entry keeps its value, and a compared
+    /// one its term.
+    pub(super) fn shorten_labels(&mut self) {
+        for Compared { entry, .. } in self.below.iter_mut().filter(|other| !other.is_snapshot()) {
+            let value = entry.label.split_once(" = ").map_or(&*entry.label, |(_, value)| value);
+            entry.label = if entry.mark == Mark::Plain { "" } else { value }.into();
+        }
+    }
+
+    /// Joins the removed entries into one block, from the first that lies in a fold or is forgotten. Other
+    /// entries in a fold are left out.
+    pub(super) fn fold(&mut self, fit: &Fit) {
+        let is_folded =
+            |other: &Compared| !other.is_snapshot() && fit.fold_at(*other.indexes.start()).is_some();
+        self.below.retain(|other| other.entry.mark == Mark::Removed || !is_folded(other));
+        let is_forgotten = |other: &Compared| other.entry.mark == Mark::Removed && other.entry.term == 0;
+        let Some(position) = self.below.iter().position(|other| is_folded(other) || is_forgotten(other))
+        else {
+            return;
+        };
+        let joined = self.below.split_off(position);
+        self.below.push(removed_block(*joined[0].indexes.start(), *joined[joined.len() - 1].indexes.end()));
+    }
 }
 
 /// An entry or a snapshot that is not in the log at which it stands.
@@ -79,6 +104,13 @@ pub struct Compared {
     pub entry: EntryView,
     /// Whether it equals the log's own entry; `None` if the server has not compared them.
     pub agrees: Option<bool>,
+}
+
+impl Compared {
+    /// Whether it is a snapshot that came late.
+    pub fn is_snapshot(&self) -> bool {
+        self.entry.is_skipped
+    }
 }
 
 /// Returns the note of each server, for logs whose first column has this index.
@@ -173,7 +205,7 @@ fn remark_on(node: u32, note: &LogNote, notes: &[LogNote]) -> String {
     sentences([&note.words, &tr!("The same at {servers}.", servers = text::names(&same))])
 }
 
-/// Maximum number of removed entries that are drawn.
+/// Maximum number of removed entries that are drawn one by one.
 const REMOVED_MAX: usize = 12;
 
 /// Returns the note that shows the news of a server's log.
@@ -203,6 +235,10 @@ pub(super) fn note(analysis: Analysis, node: NodeId, news: &LogNews) -> LogNote 
             for index in (first.index.0..=last.0).take(REMOVED_MAX) {
                 let old = before.iter().find(|old| old.index.0 == index);
                 note.below.push(removed(analysis.world, index, old, first));
+            }
+            let rest = first.index.0 + REMOVED_MAX as u64;
+            if rest <= last.0 {
+                note.below.push(removed_block(rest, last.0));
             }
         }
         LogNews::Voted { is_granted, .. } => note.is_bad = !is_granted,
@@ -253,6 +289,15 @@ fn removed(world: &World, index: u64, old: Option<&Entry>, first: EntryId) -> Co
         indexes: index..=index,
         entry: EntryView { label: label(world, old).into(), ..EntryView::new(term, Mark::Removed) },
         agrees: if is_first { Some(false) } else { None },
+    }
+}
+
+fn removed_block(first: u64, last: u64) -> Compared {
+    let label = format!("×{}", last - first + 1).into();
+    Compared {
+        indexes: first..=last,
+        entry: EntryView { label, ..EntryView::new(0, Mark::Removed) },
+        agrees: None,
     }
 }
 

@@ -65,7 +65,7 @@ mod tests {
     use super::*;
     use crate::analysis::membership::MemberKind;
     use crate::msg::{ClusterMsg, CourseMsg, PlaybackMsg};
-    use crate::panels::logs::view::simple_log_view;
+    use crate::panels::logs::view::log_view;
     use crate::panels::stage::drawing::drawing;
     use crate::panels::stage::scene::scene;
     use crate::test_support::opened;
@@ -82,7 +82,7 @@ mod tests {
 
     fn columns(session: &PageSession) -> Vec<String> {
         let mut all = Vec::new();
-        for column in simple_log_view(session, None, 40).beside {
+        for column in log_view(session, 40).beside {
             let cells: Vec<String> = column.cells.iter().map(SideCell::text).collect();
             all.push(format!("{} [{}]", column.title, cells.join("|")));
         }
@@ -150,7 +150,7 @@ mod tests {
 
     #[test]
     fn the_winner_is_marked_at_the_entry_with_which_it_asked() {
-        let view = simple_log_view(&page_with(7, "node-4 leads"), None, 40);
+        let view = log_view(&page_with(7, "node-4 leads"), 40);
         assert_eq!(view.rows[4].last, 3);
         assert_eq!(view.notes[4].decisive, Some(2));
     }

@@ -6,7 +6,7 @@ use mini_raft_course::attempt::{Page, pages};
 
 use super::notes::{LogNote, remark};
 use super::subject::{are_disks_the_subject, are_logs_the_subject};
-use super::view::simple_log_view;
+use super::view::log_view;
 use crate::analysis::logs::LogNews;
 use crate::analysis::poll::{Choice, poll};
 use crate::graphics::entry::Mark;
@@ -39,7 +39,7 @@ fn each_mark_in_the_logs_is_true() {
 
 fn judge(run: &RandomRun, verdicts: &mut Verdicts) {
     let (session, witness) = (&run.session, &run.witness);
-    let view = simple_log_view(session, None, 8);
+    let view = log_view(session, 8);
     let news = session.analysis().log_news();
     let poll = poll(session.world(), |node| news[node.0 as usize].as_ref());
     for ((row, note), news) in view.rows.iter().zip(&view.notes).zip(&news) {
@@ -133,7 +133,7 @@ fn notes_at_answer(lesson: u32) -> Vec<LogNote> {
     let mut session = opened(&format!("#lesson={lesson}"));
     let pages = pages(&session.course.open().expect("it is open").attempt.lesson);
     session.update(CourseMsg::GoTo(pages.iter().position(|page| *page == Page::Answer).expect("it has one")));
-    simple_log_view(&session, None, 40).notes
+    log_view(&session, 40).notes
 }
 
 #[test]
@@ -154,13 +154,13 @@ fn the_key_moments_of_the_lessons_are_in_the_logs() {
 #[test]
 fn a_refused_vote_is_shown_after_the_election_and_not_beside_the_possible_winners() {
     assert!(notes_at_answer(6).iter().all(|note| note.sentence.is_empty()));
-    let note = &simple_log_view(&opened("#lesson=6.4"), None, 40).notes[2];
+    let note = &log_view(&opened("#lesson=6.4"), 40).notes[2];
     assert!(note.sentence.contains("refused node-6: its own log was more up-to-date"), "{note:?}");
 }
 
 #[test]
 fn each_voter_shows_its_answer_and_the_reason_is_told_once() {
-    let view = simple_log_view(&opened("#lesson=6.4"), None, 40);
+    let view = log_view(&opened("#lesson=6.4"), 40);
     let votes = view.beside.first().expect("the election is open");
     let cells: Vec<String> = votes.cells.iter().map(|cell| cell.text()).collect();
     assert_eq!(
@@ -176,7 +176,7 @@ fn each_voter_shows_its_answer_and_the_reason_is_told_once() {
 
 #[test]
 fn votes_are_shown_during_an_election_and_in_lessons_without_logs() {
-    let title = |link| simple_log_view(&opened(link), None, 40).beside.pop().map(|it| it.title);
+    let title = |link| log_view(&opened(link), 40).beside.pop().map(|it| it.title);
     assert_eq!(title("#lesson=0"), None, "elections are still unknown");
     assert_eq!(title("#lesson=1").as_deref(), Some("voted for"));
     assert!(title("#lesson=4.4").is_some_and(|it| it.starts_with("vote in term ")));
@@ -185,7 +185,7 @@ fn votes_are_shown_during_an_election_and_in_lessons_without_logs() {
 
 #[test]
 fn an_entry_that_the_leader_has_compacted_is_not_drawn_as_its_own() {
-    assert_eq!(simple_log_view(&opened("#lesson=14.3"), None, 40).notes[4].sentence, "");
+    assert_eq!(log_view(&opened("#lesson=14.3"), 40).notes[4].sentence, "");
 }
 
 #[test]
@@ -198,12 +198,12 @@ fn a_broken_promise_marks_both_entries_and_no_repair() {
 
 #[test]
 fn a_skipped_repeat_gets_a_word() {
-    assert_eq!(simple_log_view(&opened("#lesson=12.4"), None, 40).notes[3].skipped, [5]);
+    assert_eq!(log_view(&opened("#lesson=12.4"), 40).notes[3].skipped, [5]);
 }
 
 #[test]
 fn an_old_entry_on_a_majority_shows_its_rival_but_not_before_the_question() {
-    let words = |link| simple_log_view(&opened(link), None, 40).notes[4].words.clone();
+    let words = |link| log_view(&opened(link), 40).notes[4].words.clone();
     assert!(words("#lesson=7.4").contains("could still replace city = Oslo"));
     assert_eq!(words("#lesson=7.1"), "");
 }
@@ -222,7 +222,7 @@ fn logs_are_the_subject_if_the_question_or_the_run_is_about_them() {
 
 #[test]
 fn equal_repairs_are_drawn_at_each_log_and_told_once() {
-    let view = simple_log_view(&opened("#s=replicate_figure7_logs_converge&t=375000"), None, 40);
+    let view = log_view(&opened("#s=replicate_figure7_logs_converge&t=375000"), 40);
     let has_removed = |note: &&LogNote| note.below.iter().any(|it| it.entry.mark == Mark::Removed);
     assert_eq!(view.notes.iter().filter(has_removed).count(), 4);
     assert_eq!(
@@ -234,9 +234,9 @@ fn equal_repairs_are_drawn_at_each_log_and_told_once() {
 #[test]
 fn logs_recede_if_they_differ_and_the_card_names_another_server() {
     let mut session = opened("#lesson=5");
-    assert!(simple_log_view(&session, None, 40).receding.is_empty(), "all logs are the same");
+    assert!(log_view(&session, 40).receding.is_empty(), "all logs are the same");
     session.update(CourseMsg::GoTo(1));
-    assert_eq!(simple_log_view(&session, None, 40).receding, [1, 2, 3, 4]);
+    assert_eq!(log_view(&session, 40).receding, [1, 2, 3, 4]);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The view model of the log strip: a row for each node and a column for each index, but only the columns in view.
+//! The content of the logs: a row for each node with its last entries, and what is drawn around them.
 
 use std::ops::Range;
 
@@ -7,11 +7,9 @@ use mini_raft_core::raft::{NodeId, Payload, RoleName};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Part;
-use mini_raft_course::reason::Reason;
 use mini_raft_sim::servers::log_of;
 
-use super::axis::{Axis, AxisStart, COLUMN_PX};
-use super::fit::fit;
+use super::fit::Fit;
 use super::notes::{LogNote, log_notes, mark_skipped, note, remark};
 use super::reason::mark_reason;
 use super::side_column::{SideColumn, side_columns};
@@ -19,22 +17,20 @@ use crate::analysis::crash::crash_loss;
 use crate::analysis::logs::LogNews;
 use crate::cluster_view::log::{LogProgress, LogRow, log_rows};
 use crate::graphics::text_width::text_width;
-use crate::msg::{Selection, Unit};
+use crate::msg::Selection;
 use crate::panels::by_hand::view::adapt_logs;
-use crate::panels::stage::reason::shown_reason;
 use crate::session::PageSession;
-use crate::text;
-use crate::text::labels::{numbered_value_words, request_number_words};
-
-/// Number of additional columns on either side of those in view, so that a quick scroll finds them ready.
-/// A strip that follows the end has none.
-const OVERSCAN: u64 = 4;
 
 /// The logs, side by side.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LogView {
-    pub axis: Axis,
-    /// The first and the last index of the columns that are built.
+    /// The first index that is not in a snapshot on every node.
+    pub first: u64,
+    /// The last index of any log, or the one before `first` if all logs are empty.
+    pub last: u64,
+    /// The columns. Only [`log_picture`](super::picture::log_picture) chooses them.
+    pub fit: Fit,
+    /// The first and the last of the recent indexes, of which the rows have every entry.
     pub built: (u64, u64),
     /// The leader whose knowledge of the other logs is shown: the selected one, or else the one with the highest term.
     pub leader: Option<u32>,
@@ -42,7 +38,7 @@ pub struct LogView {
     pub selected: Option<(u32, u64)>,
     /// A row for each node.
     pub rows: Vec<LogRow>,
-    /// In Play and Learn, a note for each row.
+    /// A note for each row.
     pub notes: Vec<LogNote>,
     /// In Play and Learn, the columns beside the logs.
     pub beside: Vec<SideColumn>,
@@ -54,8 +50,10 @@ pub struct LogView {
     pub remark: String,
     /// The nodes whose logs are slimmer, because the card of a lesson is about others.
     pub receding: Vec<u32>,
-    /// Whether a question offers entries by index and term, so that seeing all of them matters more than their labels.
-    pub are_entries_choices: bool,
+    /// The node whose entries a question offers as its choices.
+    pub choices_in: Option<u32>,
+    /// Whether it offers them by index and term, so that seeing all of them matters more than their labels.
+    pub are_terms_choices: bool,
     /// The words that a run by hand puts after the logs.
     pub marks: Vec<String>,
     /// The name that needs the most room.
@@ -64,86 +62,54 @@ pub struct LogView {
     pub at_issue: Option<u64>,
 }
 
-/// Builds the log strip of the session.
-pub fn log_view(session: &PageSession) -> LogView {
-    let (first, columns) = session.view_options.log_window;
-    logs_of(session, first, columns, text::payload_label)
-}
-
-/// Builds the logs of a run or a message log: `columns` columns from `first` on, or the last ones.
-pub(crate) fn logs_of(
-    session: &PageSession,
-    first: Option<u64>,
-    columns: u64,
-    label: fn(&Payload) -> String,
-) -> LogView {
-    let view =
-        logs_in(session.world(), session.selection.current(), |last| window(first, columns, last), label);
+/// Builds the logs of a run or a message log, with the entries of the last `count` indexes.
+pub(crate) fn logs_of(session: &PageSession, count: u64, label: fn(&Payload) -> String) -> LogView {
+    let view = logs_in(session.world(), session.selection.current(), count, label);
     let Some(log) = session.message_log() else { return view };
 
     // The world of a message log has no entries.
     let now = session.run().now();
-    let (origin, last) = log.indexes(now);
-    let Range { start, end } = window(first, columns, last);
+    let (first, last) = log.indexes(now);
+    let recent = last_indexes(first..last + 1, count);
     let finding = session.finding().filter(|finding| log.moment(finding.line) == now);
     LogView {
-        axis: Axis { start: AxisStart { origin, ..view.axis.start }, last },
-        built: (start.max(origin), last.min(end.saturating_sub(1))),
-        rows: log.rows(now, start.max(origin)..end),
+        first,
+        last,
+        built: (recent.start, last),
+        rows: log.rows(now, recent),
         at_issue: finding.and_then(|finding| u64::try_from(finding.index?).ok()),
         ..view
     }
 }
 
-/// Builds the logs of Play and Learn: `columns` columns up to the index `end`, or the last ones.
-pub fn simple_log_view(session: &PageSession, end: Option<u64>, columns: u64) -> LogView {
-    labelled_log_view(session, end, columns, session.names().entry_words())
+/// Builds the last `count` indexes of the logs with their notes, votes and remark.
+pub(crate) fn log_view(session: &PageSession, count: u64) -> LogView {
+    labelled_log_view(session, count, session.names().entry_words())
 }
 
-/// Like [`simple_log_view`], for this width. A run about sessions compares its first request with its last one, so it
-/// leaves out their key rather than scroll. Beside the picture of a session, it may leave only their numbers.
-pub fn fitted_log_view(session: &PageSession, end: Option<u64>, columns: u64, width_px: f64) -> LogView {
-    let mut view = simple_log_view(session, end, columns);
-    let is_of_course = session.course.lesson_of(session.run()).is_some_and(|open| open.unit != Unit::Own);
-    let shows_session = shown_reason(session) == Some(Reason::Session);
-    let may_drop_labels = false;
-    let scrolls = |view: &LogView| fit(view, width_px, may_drop_labels).scrolls;
-    if (is_of_course || shows_session) && session.names().has_request_numbers && scrolls(&view) {
-        view = labelled_log_view(session, end, columns, numbered_value_words);
-    }
-    if shows_session && scrolls(&view) {
-        view = labelled_log_view(session, end, columns, request_number_words);
-    }
-    view
-}
-
-/// Builds the logs of Play and Learn with their notes, votes and remark. `label` gives the words of an entry.
-fn labelled_log_view(
-    session: &PageSession,
-    end: Option<u64>,
-    columns: u64,
-    label: fn(&Payload) -> String,
-) -> LogView {
+/// Like [`log_view`]. `label` gives the words of an entry.
+pub(super) fn labelled_log_view(session: &PageSession, count: u64, label: fn(&Payload) -> String) -> LogView {
     let names = session.names();
-    let selection = session.selection.current();
-    let mut view = logs_in(session.world(), selection, |last| window_up_to(end, columns, last), label);
+    let mut view = logs_of(session, count, label);
     let all_names = view.rows.iter().map(|row| names.node(row.node));
     view.widest_name = all_names.max_by(|a, b| text_width(a).total_cmp(&text_width(b))).unwrap_or_default();
+    // Messages do not prove what a server has compared, or how it has voted.
+    if session.message_log().is_some() {
+        return view;
+    }
 
     // Logs are compared by their terms, which the first lesson has not introduced.
     if session.course.parts().is_none_or(|parts| parts.has(Part::Terms)) {
-        view.notes = log_notes(session.analysis(), view.built.0);
+        view.notes = log_notes(session.analysis(), view.first);
     }
     view.beside = side_columns(session, &view.notes);
     if session.run().is_by_hand() {
         adapt_logs(&mut view, session.run());
     }
-    let last_allowed = end.unwrap_or(view.axis.last + columns);
     for note in &mut view.notes {
         if session.has_open_question() && note.is_spoiler {
             *note = LogNote::default();
         }
-        note.below.retain(|compared| *compared.indexes.end() <= last_allowed);
         // Removed entries may reach beyond the longest log.
         for compared in &note.below {
             view.built.1 = view.built.1.max(*compared.indexes.end());
@@ -162,7 +128,11 @@ fn labelled_log_view(
 /// Adds what a lesson's question needs. One about what a crash would lose shows a vote that is not on disk yet.
 fn adapt_to_question(view: &mut LogView, session: &PageSession) {
     let question = session.course.lesson_of(session.run()).map(|open| &open.attempt.lesson.prediction.answer);
-    view.are_entries_choices = matches!(question, Some(Question::CouldBeLost(_) | Question::Forgotten(_)));
+    view.are_terms_choices = matches!(question, Some(Question::CouldBeLost(_) | Question::Forgotten(_)));
+    if let Some(Question::CouldBeLost(node) | Question::Forgotten(node) | Question::Removed(node)) = question
+    {
+        view.choices_in = Some(node.0);
+    }
     if let Some(Question::Forgotten(node)) = question
         && let Some((candidate, _)) =
             session.world().machine(*node).and_then(|machine| crash_loss(machine).vote)
@@ -186,47 +156,23 @@ fn receding(view: &LogView, session: &PageSession, named: &[u32]) -> Vec<u32> {
     others.filter(|node| view.notes.get(*node as usize).is_none_or(LogNote::is_blank)).collect()
 }
 
-/// Returns the `columns` indexes up to `end`, or up to the `last` index of the longest log.
-fn window_up_to(end: Option<u64>, columns: u64, last: u64) -> Range<u64> {
-    let to = end.map_or(last, |end| end.min(last)) + 1;
-    to.saturating_sub(columns)..to
+fn last_indexes(all: Range<u64>, count: u64) -> Range<u64> {
+    all.end.saturating_sub(count).max(all.start)..all.end
 }
 
-/// Returns the indexes that the strip builds, if the longest log ends at `last`.
-fn window(first: Option<u64>, columns: u64, last: u64) -> Range<u64> {
-    match first {
-        Some(first) => first.saturating_sub(OVERSCAN)..first.saturating_add(columns).saturating_add(OVERSCAN),
-        None => (last + 1).saturating_sub(columns)..last + 1,
-    }
-}
-
-/// Returns the first column for logs that begin at these indexes. A log that begins far before the others does not count,
-/// such as that of a real node that was not heard yet: no browser can scroll that far.
-fn origin_of(firsts: impl Iterator<Item = u64> + Clone) -> u64 {
-    const DISTANCE_MAX: u64 = 100_000;
-    let latest = firsts.clone().max().unwrap_or(1);
-    firsts.filter(|first| latest - first <= DISTANCE_MAX).min().unwrap_or(1)
-}
-
-/// Builds the logs of a world. `window` gets the last index of any log, and returns the indexes to build. The marks show
-/// what the selected node knows of the other logs if it is a leader, or else what the current leader knows.
-fn logs_in(
-    world: &World,
-    selection: Selection,
-    window: impl Fn(u64) -> Range<u64>,
-    label: fn(&Payload) -> String,
-) -> LogView {
+/// Builds the last `count` indexes of the logs of a world. The marks show what the selected node knows of the other logs
+/// if it is a leader, or else what the current leader knows.
+fn logs_in(world: &World, selection: Selection, count: u64, label: fn(&Payload) -> String) -> LogView {
     let (seen_by, selected) = match selection {
         Selection::Node(id) => (Some(id), None),
         Selection::Entry { node, index } => (None, Some((node, index))),
         _ => (None, None),
     };
     let logs = || world.machines().iter().map(log_of);
-    let origin = origin_of(logs().map(|log| log.snapshot_id().index.0 + 1));
-    let last = logs().map(|log| log.last().index.0).max().unwrap_or(0).max(origin - 1);
-    let Range { start: from, end: to } = window(last);
-    let from = from.max(origin);
-    let mut rows = log_rows(world, from..to, label);
+    let first = logs().map(|log| log.first_index().0).min().unwrap_or(1);
+    let last = logs().map(|log| log.last().index.0).max().unwrap_or(0);
+    let recent = last_indexes(first..last + 1, count);
+    let mut rows = log_rows(world, recent.clone(), label);
 
     let leader = seen_by.map(NodeId).filter(|id| is_leader(world, *id)).or_else(|| world.leader());
     let leader_node = leader.and_then(|id| world.machine(id)).and_then(Machine::node);
@@ -236,10 +182,10 @@ fn logs_in(
                 Some(LogProgress { next_index: progress.next_index.0, match_index: progress.match_index.0 });
         }
     }
-    let has_snapshot = rows.iter().any(|row| row.snapshot > 0);
     LogView {
-        axis: Axis { start: AxisStart { origin, has_snapshot, column_px: COLUMN_PX }, last },
-        built: (from, last.min(to.saturating_sub(1))),
+        first,
+        last,
+        built: (recent.start, last),
         leader: leader.map(|id| id.0),
         selected,
         rows,
@@ -252,34 +198,6 @@ fn is_leader(world: &World, id: NodeId) -> bool {
     node.is_some_and(|node| node.role() == RoleName::Leader)
 }
 
-/// Returns the entry to which this key leads from the selected one, or from the end of the leader's log.
-pub fn next_entry(view: &LogView, key: &str) -> Option<(u32, u64)> {
-    let nodes: Vec<u32> = view.rows.iter().map(|row| row.node).collect();
-    let first = view.axis.start.origin;
-    let (node, index) = match view.selected {
-        Some(selected) => selected,
-        None => (view.leader.or_else(|| nodes.first().copied())?, view.axis.last + 1),
-    };
-    let position = nodes.iter().position(|candidate| *candidate == node)?;
-    let (position, index) = match key {
-        "ArrowLeft" => (position, index.saturating_sub(1).max(first)),
-        "ArrowRight" => (position, index + 1),
-        "ArrowUp" => (position.saturating_sub(1), index),
-        "ArrowDown" => ((position + 1).min(nodes.len() - 1), index),
-        "Home" => (position, first),
-        "End" => (position, view.axis.last),
-        _ => return None,
-    };
-    let row = view.rows.get(position)?;
-    (row.last >= first).then(|| (row.node, index.min(row.last)))
-}
-
-/// Parses the value of `data-log`: `node-0:17` is entry 17 of node 0.
-pub fn entry_of(data_log: &str) -> Option<(u32, u64)> {
-    let (node, index) = data_log.strip_prefix("node-")?.split_once(':')?;
-    Some((node.parse().ok()?, index.parse().ok()?))
-}
-
 #[cfg(test)]
 mod tests {
     use mini_raft_core::raft::Index;
@@ -290,8 +208,8 @@ mod tests {
     use crate::cluster_view::log::CellState;
     use crate::test_support::test_run::TestRun;
 
-    fn log_view_of(world: &World, selection: Selection, first: Option<u64>, columns: u64) -> LogView {
-        logs_in(world, selection, |last| window(first, columns, last), text::payload_label)
+    fn log_view_of(world: &World) -> LogView {
+        logs_in(world, Selection::default(), 10, crate::text::payload_label)
     }
 
     fn states(row: &LogRow) -> Vec<CellState> {
@@ -306,7 +224,7 @@ mod tests {
     fn states_of(label: &str, sample: &mut TestRun, node: NodeId) -> Vec<CellState> {
         let mut seen = Vec::new();
         for _ in 0..2_000 {
-            let view = log_view_of(sample.world(), Selection::default(), None, 10);
+            let view = log_view_of(sample.world());
             let row = row(&view, node);
             let cell = row.cells.iter().find(|cell| cell.label.as_ref() == label);
             let state = cell.map(|cell| row.reach.state_of(cell.index));
@@ -336,21 +254,17 @@ mod tests {
     }
 
     #[test]
-    fn only_columns_in_view_and_some_beside_them_are_built() {
+    fn only_the_last_entries_are_built() {
         let (mut sample, leader) = TestRun::with_leader();
         for number in 0..120 {
             sample.set("n", &number.to_string());
             sample.run_for(60);
         }
-        let last = log_view_of(sample.world(), Selection::default(), None, 10).axis.last;
+        let last = log_view_of(sample.world()).last;
         assert!(last > 100, "{last}");
-        let tail = log_view_of(sample.world(), Selection::default(), None, 10);
+        let tail = log_view_of(sample.world());
         let indexes: Vec<u64> = row(&tail, leader).cells.iter().map(|cell| cell.index).collect();
         assert_eq!(indexes, (last - 9..=last).collect::<Vec<_>>());
-        let middle = log_view_of(sample.world(), Selection::default(), Some(50), 10);
-        let indexes: Vec<u64> = row(&middle, leader).cells.iter().map(|cell| cell.index).collect();
-        assert_eq!(indexes, (50 - OVERSCAN..60 + OVERSCAN).collect::<Vec<_>>());
-        assert_eq!(middle.built, (50 - OVERSCAN, 59 + OVERSCAN));
     }
 
     /// For a crashed node, committed entries on its disk appear as committed, not as applied: the state of its
@@ -361,7 +275,7 @@ mod tests {
         let follower =
             sample.world().machines().iter().map(Machine::id).find(|id| *id != leader).expect("others");
         sample.command(Command::Crash { node: Target::Node(follower) });
-        let view = log_view_of(sample.world(), Selection::default(), None, 10);
+        let view = log_view_of(sample.world());
         let down = row(&view, follower);
         assert!(!down.up);
         assert_eq!(states(down), [CellState::Committed; 2]);
@@ -379,7 +293,7 @@ mod tests {
             sample.command(Command::Snapshot { node: Target::Node(node) });
         }
         sample.run_for(100);
-        let view = log_view_of(sample.world(), Selection::default(), None, 10);
+        let view = log_view_of(sample.world());
         assert_eq!(row(&view, leader).snapshot, 3);
         assert_eq!(states(row(&view, behind)), [CellState::Committed; 2]);
     }
@@ -392,7 +306,7 @@ mod tests {
         sample.run_until(|world| running(world).any(|node| node.commit_index() == Index(2)));
         assert_eq!(running(sample.world()).filter(|node| node.commit_index() == Index(2)).count(), 1);
         sample.command(Command::Crash { node: Target::Node(leader) });
-        let view = log_view_of(sample.world(), Selection::default(), None, 10);
+        let view = log_view_of(sample.world());
         let holds = |row: &&LogRow| row.reach.durable >= 2;
         assert!(view.rows.iter().filter(holds).count() >= 3);
         for row in view.rows.iter().filter(holds) {
@@ -409,7 +323,7 @@ mod tests {
         sample.run_until(|world| world.leader().is_some_and(|leader| leader != old));
         sample.set("city", "Bergen");
         sample.run_for(300);
-        let view = log_view_of(sample.world(), Selection::default(), None, 10);
+        let view = log_view_of(sample.world());
         assert_eq!(states(row(&view, old)), [CellState::Applied, CellState::Appended]);
         let leader = NodeId(view.leader.expect("one leads"));
         assert_eq!(states(row(&view, leader))[..2], [CellState::Applied; 2]);
@@ -420,7 +334,7 @@ mod tests {
     #[test]
     fn the_leader_tracks_the_progress_of_every_log_but_its_own() {
         let (sample, leader) = TestRun::with_leader();
-        let view = log_view_of(sample.world(), Selection::default(), None, 10);
+        let view = log_view_of(sample.world());
         assert_eq!(view.leader, Some(leader.0));
         for row in &view.rows {
             assert_eq!(row.progress.is_none(), row.node == leader.0);
@@ -435,62 +349,15 @@ mod tests {
     #[test]
     fn a_snapshot_moves_the_first_column_when_every_node_has_one() {
         let (mut sample, _) = TestRun::with_entry();
-        assert_eq!(log_view_of(sample.world(), Selection::default(), None, 10).axis.start.origin, 1);
+        assert_eq!(log_view_of(sample.world()).first, 1);
         for node in 0..5 {
             sample.command(Command::Snapshot { node: Target::Node(NodeId(node)) });
         }
         sample.set("city", "Bergen");
         sample.run_for(300);
-        let view = log_view_of(sample.world(), Selection::default(), None, 10);
-        assert_eq!(view.axis.start, AxisStart { origin: 3, has_snapshot: true, column_px: COLUMN_PX });
-        assert_eq!(view.axis.last, 3);
+        let view = log_view_of(sample.world());
+        assert_eq!(view.first, 3);
+        assert_eq!(view.last, 3);
         assert_eq!(view.rows.iter().map(|row| row.snapshot).collect::<Vec<_>>(), [2; 5]);
-    }
-
-    #[test]
-    fn the_strip_of_a_recovered_cluster_begins_at_its_entries() {
-        assert_eq!(origin_of([3, 1, 20_000].into_iter()), 1);
-        assert_eq!(origin_of([1 << 44, 1, (1 << 44) + 9].into_iter()), 1 << 44);
-    }
-
-    #[test]
-    fn the_simple_logs_are_readable_and_can_stay_at_an_earlier_end() {
-        let mut session = PageSession::new(1.0);
-        session.update(crate::msg::PlaybackMsg::SkipAhead);
-        let tail = simple_log_view(&session, None, 4);
-        assert!(tail.axis.last > 4);
-        assert_eq!(tail.built, (tail.axis.last - 3, tail.axis.last));
-        assert_eq!(simple_log_view(&session, Some(u64::MAX), 4), tail, "after a jump back in time");
-        let start = simple_log_view(&session, Some(2), 4);
-        let [no_op, first] = &start.rows[0].cells[..] else { panic!("{start:?}") };
-        assert!(no_op.label.is_empty() && first.label.contains(" = "), "{start:?}");
-    }
-
-    fn view(selected: Option<(u32, u64)>) -> LogView {
-        let row = |node, last| LogRow { node, last, ..LogRow::default() };
-        LogView {
-            axis: Axis { start: AxisStart { origin: 3, has_snapshot: true, column_px: COLUMN_PX }, last: 9 },
-            leader: Some(1),
-            selected,
-            rows: vec![row(0, 5), row(1, 9), row(2, 2)],
-            ..LogView::default()
-        }
-    }
-
-    #[test]
-    fn arrow_keys_stay_within_the_logs() {
-        assert_eq!(next_entry(&view(None), "ArrowLeft"), Some((1, 9)));
-        assert_eq!(next_entry(&view(Some((1, 9))), "ArrowRight"), Some((1, 9)));
-        assert_eq!(next_entry(&view(Some((1, 9))), "ArrowUp"), Some((0, 5)), "a shorter log ends earlier");
-        assert_eq!(next_entry(&view(Some((1, 3))), "ArrowLeft"), Some((1, 3)));
-        assert_eq!(next_entry(&view(Some((1, 7))), "Home"), Some((1, 3)));
-        assert_eq!(next_entry(&view(Some((1, 7))), "ArrowDown"), None, "an empty log has no entry to go to");
-        assert_eq!(next_entry(&view(Some((1, 7))), "x"), None);
-    }
-
-    #[test]
-    fn a_cell_names_its_entry() {
-        assert_eq!(entry_of("node-12:345"), Some((12, 345)));
-        assert_eq!(entry_of("node-1"), None);
     }
 }

@@ -14,7 +14,7 @@ use crate::graphics::term_colour::hue;
 use crate::graphics::text_width::{fitted, text_width, wrapped};
 use crate::panels::logs::role::{role_word, without_vote};
 use crate::panels::logs::side_column::SideColumn;
-use crate::panels::logs::view::{LogView, logs_of, simple_log_view};
+use crate::panels::logs::view::{LogView, log_view, logs_of};
 use crate::session::PageSession;
 use crate::stage_layout::geometry::TEXT_SIZE;
 use crate::t;
@@ -76,7 +76,7 @@ pub struct SlideLogs {
 /// of each log, if *What if* asks for that.
 pub fn slide_logs(session: &PageSession, scene: &Scene, safe: &[u64]) -> SlideLogs {
     let LogView { rows: logs, built: (first, last), .. } =
-        logs_of(session, None, COLUMNS_MAX, session.names().entry_words());
+        logs_of(session, COLUMNS_MAX, session.names().entry_words());
     let mut table = Table {
         session,
         logs: &logs,
@@ -91,7 +91,7 @@ pub fn slide_logs(session: &PageSession, scene: &Scene, safe: &[u64]) -> SlideLo
     for index in first..=last {
         table.add_entries(index);
     }
-    for column in simple_log_view(session, None, COLUMNS_MAX).beside {
+    for column in log_view(session, COLUMNS_MAX).beside {
         table.add_side_column(&column);
     }
     // A saved picture has no card beside it.

@@ -12,7 +12,7 @@ use super::recordings::recording;
 use super::*;
 use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Msg, PlaybackMsg, Unit};
 use crate::panels::by_hand::view::by_hand_view;
-use crate::panels::logs::view::simple_log_view;
+use crate::panels::logs::view::log_view;
 use crate::test_support::random_runs::RandomRun;
 use crate::test_support::random_runs::lectures::{self, lecture, random_move};
 
@@ -45,9 +45,7 @@ fn assert_same_so_far(before: &PageSession, after: &PageSession) {
         )
     };
     assert_eq!(state(before), state(after));
-    let screen = |it: &PageSession| {
-        (it.view(), it.stage().nodes, simple_log_view(it, None, 12).rows, by_hand_view(it))
-    };
+    let screen = |it: &PageSession| (it.view(), it.stage().nodes, log_view(it, 12).rows, by_hand_view(it));
     assert_eq!(screen(before), screen(after));
     let milestones = |it: &PageSession| {
         let run = it.run();

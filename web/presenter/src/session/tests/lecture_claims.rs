@@ -9,7 +9,7 @@ use super::lectures::{append, choose, deliver, deliver_all, marks, send, signs, 
 use super::*;
 use crate::msg::{ByHandMsg, CourseMsg};
 use crate::panels::by_hand::view::by_hand_view;
-use crate::panels::logs::view::simple_log_view;
+use crate::panels::logs::view::log_view;
 use crate::panels::stage::waiting::waiting_links;
 use crate::test_support::random_runs::lectures::{typed, with_learner};
 
@@ -68,7 +68,7 @@ fn a_copy_shows_no_refusal() {
         assert_eq!(session.refused_move(), None);
         for at in (session.now().0..=session.run().end_of_move().0).step_by(250) {
             session.player.go_to(Micros(at));
-            let notes = simple_log_view(&session, None, 12).notes;
+            let notes = log_view(&session, 12).notes;
             assert!(notes.iter().all(|it| !it.sentence.contains("refuses")), "{notes:?}");
         }
     }

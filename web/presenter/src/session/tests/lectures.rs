@@ -12,7 +12,7 @@ use super::*;
 use crate::msg::{BranchMsg, ByHandMsg, ShareMsg};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::handout::slides::slides;
-use crate::panels::logs::view::simple_log_view;
+use crate::panels::logs::view::log_view;
 use crate::panels::stage::waiting::{stacks, waiting_links};
 use crate::panels::typed_logs::view::{Start, scenario, typed_view};
 use crate::stage_layout::geometry::Geometry;
@@ -80,7 +80,7 @@ fn split_vote() -> PageSession {
 fn two_candidates_split_the_votes_and_one_wins_the_next_term() {
     let mut session = split_vote();
     assert_eq!(signs(&session), "✓✕–");
-    let votes = simple_log_view(&session, None, 9).beside.pop().expect("the election is open");
+    let votes = log_view(&session, 9).beside.pop().expect("the election is open");
     assert_eq!(votes.title, "vote in t2");
     assert_eq!(
         Vec::from_iter(votes.cells.iter().map(|cell| cell.text())),

@@ -5,7 +5,7 @@ use super::*;
 use crate::msg::PageView::{Laboratory, Learn, Play};
 use crate::msg::{CourseMsg, Unit};
 use crate::panels::lesson::view::lesson_view;
-use crate::panels::logs::view::simple_log_view;
+use crate::panels::logs::view::log_view;
 use crate::panels::stage::scene::scene;
 
 fn go_to(session: &mut PageSession, wanted: Page) {
@@ -166,7 +166,7 @@ fn only_the_lesson_about_sessions_draws_the_number_of_a_request() {
             let scene = scene(&session, session.course.parts().expect("a lesson is open"));
             clients.extend(scene.clients.iter().map(|it| it.sentence()));
         }
-        let logs = simple_log_view(&session, None, 40);
+        let logs = log_view(&session, 40);
         (messages, clients, Vec::from_iter(logs.rows[1].cells.iter().map(|cell| cell.label.to_string())))
     };
     let (messages, clients, entries) = words_while_played(at_task(12, 0));

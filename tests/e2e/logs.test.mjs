@@ -1,0 +1,79 @@
+// Long logs are folded, in every view.
+
+import assert from "node:assert/strict";
+
+import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { frame, isInSight, log } from "./page-actions.mjs";
+
+const LAPTOP = { viewport: { width: 1366, height: 650 } };
+const PHONE = { viewport: { width: 360, height: 640 }, hasTouch: true };
+const LONG_RUN = "#s=default&t=12000000";
+
+const unfolded = (page, entry) => page.locator(`.simple-row > [data-log="${entry}"]`);
+
+/** Returns the words that are cut off, or "scrolls". */
+function cutOff(page) {
+  return page.locator(".simple-scroll").evaluate((strip) => {
+    const parts = [strip, ...strip.querySelectorAll(".upper-line, .lower-line, .snapshot")];
+    return parts.filter((part) => part.scrollWidth > part.clientWidth + 1).map((part) => (part === strip ? "scrolls" : part.textContent));
+  });
+}
+
+for (const [screen, options, view] of [["Play", LAPTOP, "play"], ["the laboratory", LAPTOP, "laboratory"], ["a phone", PHONE, "play"]]) {
+  pageTest(`A conflict, its repair and a snapshot fit ${screen}`, { ...options, open: false }, async ({ page, openPage }) => {
+    for (const [moment, subject] of [
+      ["replicate_fast_backtrack&t=977000", page.getByRole("columnheader", { name: "the logs differ" })],
+      ["replicate_fast_backtrack&t=1066000", page.locator('[data-look="removed"]', { hasText: "×" })],
+      ["snapshot_to_lagging_follower&t=6059000", page.locator(".snapshot", { hasText: "snapshot 1–" })],
+    ]) {
+      await openPage(`#s=${moment}&view=${view}`);
+      await subject.first().waitFor();
+      await frame(page);
+      assert.deepEqual(await cutOff(page), [], moment);
+    }
+  });
+}
+
+for (const view of ["play", "laboratory"]) {
+  pageTest(`A click or a key opens a fold, and scripts find the last 40 entries: ${view}`, { ...LAPTOP, fragment: `${LONG_RUN}&view=${view}` }, async ({ page }) => {
+    await page.getByRole("gridcell", { name: /^entries 1 to \d+ of node-0, folded/ }).waitFor();
+    const entries = await log(page, "node-0");
+    assert.equal(entries.length, 40);
+    const { index, text } = entries[5];
+    const entry = page.locator(`[data-log="node-0:${index}"]`);
+    const words = await entry.innerText();
+    assert.match(words, /\w = \w/);
+    await entry.click();
+    await unfolded(page, `node-0:${index}`).and(page.locator('[data-selected="true"]')).waitFor();
+    assert.equal((await entry.textContent()).trim(), text);
+    assert.equal(await entry.innerText(), words);
+    assert.deepEqual(await accessibilityFindings(page), []);
+
+    await page.keyboard.press("Home");
+    await unfolded(page, "node-0:1").waitFor();
+    assert.ok(await isInSight(unfolded(page, "node-0:1")));
+    await page.getByRole("button", { name: "Fold again" }).click();
+    await unfolded(page, `node-0:${entries.at(-1).index}`).waitFor();
+    assert.deepEqual(await log(page, "node-0"), entries);
+  });
+}
+
+pageTest("A tap opens a fold", { ...PHONE, fragment: `${LONG_RUN}&view=play` }, async ({ page }) => {
+  await page.getByRole("gridcell", { name: /^entries 1 to \d+ of node-0/ }).tap();
+  await page.locator('.simple-row > [data-selected="true"]').waitFor();
+  assert.deepEqual(await cutOff(page), []);
+});
+
+pageTest("The entry under the pointer stays in place while the logs grow", { ...LAPTOP, speed: 60, fragment: `${LONG_RUN}&view=play` }, async ({ page }) => {
+  await page.locator(".fold").first().waitFor();
+  const { index } = (await log(page, "node-0")).at(-3);
+  const entry = unfolded(page, `node-0:${index}`);
+  await entry.hover();
+  const { x } = await entry.boundingBox();
+  await page.keyboard.press("Space");
+  await eventually(page, "ten more entries", (last) => Number(document.querySelector("[data-node]").dataset.lastIndex) > last, index + 12);
+  await page.keyboard.press("Space");
+  assert.equal((await entry.boundingBox()).x, x);
+  await page.mouse.move(0, 0);
+  await entry.waitFor({ state: "detached" });
+});

@@ -1,0 +1,90 @@
+//! What a fold shows of one log.
+
+use mini_raft_course::parts::{Part, Parts};
+
+use super::cell::LogCellView;
+use super::columns::Column;
+use crate::cluster_view::log::{CellProof, LogRow};
+use crate::graphics::entry::EntryView;
+use crate::text::labels::committed_word;
+use crate::text::server::short_term;
+use crate::text::{Names, clauses};
+use crate::tr;
+
+/// A pile of entries. Its upper half looks like the first of them and its lower half like the last, so a fold that spans
+/// several terms has two colours, and one that spans the commit index is half filled.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct FoldView {
+    /// Its label is the first term.
+    pub upper: EntryView,
+    /// Its label is the last term if that is another one, and otherwise the number of entries.
+    pub lower: EntryView,
+    /// Whether the server has just applied one of its entries.
+    pub is_just_applied: bool,
+    /// What a screen reader says.
+    pub sentence: String,
+}
+
+/// Returns the fold of a row with these cells, or `None` if the log has no entries in this column.
+pub fn fold_view(
+    row: &LogRow,
+    cells: &[LogCellView],
+    column: Column,
+    names: &Names,
+    parts: Parts,
+) -> Option<FoldView> {
+    let first = cells.iter().find(|cell| cell.entry.index == column.first)?;
+    let last = cells.iter().find(|cell| cell.entry.index == column.last)?;
+    let shows_terms = parts.has(Part::Terms);
+    let upper = match first.entry.term {
+        0 => "?".to_owned(),
+        term if shows_terms => short_term(term),
+        _ => "…".to_owned(),
+    };
+    let lower = if shows_terms && first.entry.term != last.entry.term {
+        format!("…{}", short_term(last.entry.term))
+    } else if column.count() == 1 {
+        "…".to_owned()
+    } else {
+        format!("×{}", column.count())
+    };
+    let sentence = if column.count() == 1 {
+        first.sentence(names, parts)
+    } else {
+        sentence(row, first, last, names, parts)
+    };
+    let is_just_applied =
+        row.just_applied.start.max(column.first) < row.just_applied.end.min(column.last + 1);
+    Some(FoldView { upper: half(first, upper), lower: half(last, lower), is_just_applied, sentence })
+}
+
+fn half(cell: &LogCellView, label: String) -> EntryView {
+    let EntryView { term, mark, is_safe, is_unsynced, .. } = cell.picture;
+    EntryView { label: label.into(), is_safe, is_unsynced, ..EntryView::new(term, mark) }
+}
+
+fn sentence(row: &LogRow, first: &LogCellView, last: &LogCellView, names: &Names, parts: Parts) -> String {
+    let mut all = vec![tr!(
+        "entries {first} to {last} of {server}, folded",
+        first = first.entry.index,
+        last = last.entry.index,
+        server = names.node(row.node)
+    )];
+    if first.entry.term != last.entry.term {
+        all.push(tr!("terms {first} to {last}", first = first.entry.term, last = last.entry.term));
+    } else if first.proof != Some(CellProof::Unknown) {
+        all.push(tr!("term {term}", term = first.entry.term));
+    }
+    let first_state = first.state_words(parts);
+    let last_state = last.state_words(parts);
+    if first_state == last_state {
+        all.push(first_state);
+    } else if (first.entry.index..last.entry.index).contains(&row.reach.known) {
+        let committed = committed_word(parts);
+        all.push(tr!("known as {committed} up to entry {index}", index = row.reach.known));
+    } else {
+        // Translators: the states of the first and the last entry of a fold, such as "known as committed".
+        all.push(tr!("the first: {first_state}; the last: {last_state}"));
+    }
+    clauses(all)
+}

@@ -1,0 +1,276 @@
+//! Folded logs hide no end and no difference, in any run and at any width.
+
+use mini_raft_core::counterexample::{Aim, stored};
+use mini_raft_core::raft::{Entry, Index, Log, Payload, Rule, Term};
+use mini_raft_core::scenario::{Scenario, library};
+use mini_raft_course::parts::{Part, Parts};
+use mini_raft_sim::servers::log_of;
+use serde_json::{Value, json};
+
+use super::cell::cell_views;
+use super::columns::Column;
+use super::focus::{Focus, next_entry};
+use super::fold::{FoldView, fold_view};
+use super::picture::{PictureOptions, RECENT_INDEXES, log_picture};
+use super::stretches::{LogsVersion, Search, stretches, stretches_of};
+use super::view::LogView;
+use crate::graphics::entry::Mark;
+use crate::msg::PlaybackMsg;
+use crate::session::{EXAMPLE_LOG, PageSession};
+use crate::test_support::opened;
+use crate::test_support::random_runs::{FRAMES, RandomRun, playing, seeds};
+
+const PHONE_PX: f64 = 344.0;
+const LAPTOP_PX: f64 = 513.0;
+/// So narrow that everything folds.
+const TINY_PX: f64 = 100.0;
+
+fn focused(session: &PageSession, width_px: f64, focus: Focus) -> LogView {
+    let parts = Parts::of(&[Part::Logs, Part::Terms]);
+    log_picture(
+        session,
+        &stretches(session),
+        &PictureOptions { width_px, parts, is_about_terms: false, focus },
+    )
+}
+
+fn picture(session: &PageSession, width_px: f64) -> LogView {
+    focused(session, width_px, Focus::default())
+}
+
+fn headings(view: &LogView) -> String {
+    let heading = |column: &Column| format!("{}{}", column.heading(), if column.differs { "≠" } else { "" });
+    view.fit.columns.iter().map(heading).collect::<Vec<_>>().join(" ")
+}
+
+fn fold_of(session: &PageSession, view: &LogView, node: usize, column: Column) -> Option<FoldView> {
+    let row = &view.rows[node];
+    fold_view(row, &cell_views(row, None, None), column, &session.names(), Parts::ALL)
+}
+
+/// Compares the picture with every entry of every log. Returns the number of folds in which logs differ.
+fn assert_true(session: &PageSession, view: &LogView) -> usize {
+    let logs: Vec<&Log> = session.world().machines().iter().map(log_of).collect();
+    let place = format!("{} at {:?}: {}", session.run_name(), session.run().now(), headings(view));
+    let first = logs.iter().map(|log| log.first_index().0).min().expect("there are logs");
+    let drawn = view.fit.columns.iter().flat_map(|column| column.first..=column.last);
+    assert!(drawn.eq(first..=view.built.1), "each index is in one column: {place}");
+    assert!(logs.iter().all(|log| log.last().index.0 <= view.built.1), "{place}");
+
+    for &column in &view.fit.columns {
+        let at_first = comparisons(&logs, column.first);
+        assert!((column.first..=column.last).all(|index| comparisons(&logs, index) == at_first), "{place}");
+        assert_eq!(column.differs, view.fit.is_folded && at_first.contains(&Some(false)), "{place}");
+        for (node, machine) in session.world().machines().iter().enumerate() {
+            let terms =
+                (column.first..=column.last).filter_map(|index| Some(logs[node].get(Index(index))?.term.0));
+            let fold = fold_of(session, view, node, column);
+            let shown = fold.as_ref().map(|fold| (fold.upper.term, fold.lower.term));
+            assert_eq!(shown, terms.clone().min().zip(terms.max()), "{place}");
+            if let Some(fold) = fold {
+                assert_eq!(
+                    fold.upper.mark == Mark::Committed,
+                    column.first <= machine.known_commit().0,
+                    "{place}"
+                );
+                assert_eq!(
+                    fold.lower.mark == Mark::Committed,
+                    column.last <= machine.known_commit().0,
+                    "{place}"
+                );
+            }
+        }
+    }
+    if view.fit.is_folded && view.fit.scrolls && view.selected.is_none() && !session.run().is_by_hand() {
+        assert!(view.fit.columns.iter().all(|column| column.is_fold), "only folds may scroll: {place}");
+    }
+    view.fit.columns.iter().filter(|column| column.differs && column.count() > 1).count()
+}
+
+/// For each pair of logs that both have an entry at this index, whether it is the same one.
+fn comparisons(logs: &[&Log], index: u64) -> Vec<Option<bool>> {
+    let entries = || logs.iter().map(move |log| log.get(Index(index)));
+    entries().flat_map(|one| entries().map(move |other| Some(one? == other?))).collect()
+}
+
+#[test]
+fn folds_tell_the_truth_in_random_runs_at_any_width() {
+    let mut differing_folds = 0;
+    for seed in seeds() {
+        let mut run = RandomRun::new(seed);
+        let mut version = LogsVersion::of(&run.session);
+        let mut cached = stretches(&run.session);
+        for frame in 0..FRAMES as u64 {
+            run.frame();
+            if frame % 13 != 0 {
+                continue;
+            }
+            let session = &run.session;
+            assert!(version != LogsVersion::of(session) || cached == stretches(session), "seed {seed}");
+            version = LogsVersion::of(session);
+            cached = stretches(session);
+
+            let width_px = TINY_PX + ((seed * 131 + frame * 37) % 600) as f64;
+            let view = picture(session, width_px);
+            differing_folds += assert_true(session, &view);
+            let mut focus = Focus::default();
+            focus.choose(&view, (0, frame % (view.last + 1)));
+            assert_true(session, &focused(session, width_px, focus));
+        }
+    }
+    assert!(differing_folds > 0);
+}
+
+#[test]
+fn folds_tell_the_truth_without_any_one_rule() {
+    for scenario in
+        Rule::ALL.iter().flat_map(|rule| [Aim::Law, Aim::Harm].map(|aim| stored(*rule, aim))).flatten()
+    {
+        let mut session = playing(&scenario, 1.0);
+        for step in 1..=30 {
+            session.update(PlaybackMsg::RunTo { at_us: scenario.until.0 * step / 25 });
+            assert_true(&session, &picture(&session, TINY_PX));
+        }
+    }
+}
+
+fn log_with(entries: impl IntoIterator<Item = (u64, u8)>) -> Log {
+    let mut log = Log::default();
+    for (index, (term, command)) in (1..).zip(entries) {
+        log.append(Entry {
+            term: Term(term),
+            index: Index(index),
+            payload: Payload::Command([command].into()),
+        });
+    }
+    log
+}
+
+fn ends(logs: &[&Log], search: Search) -> Vec<(u64, bool)> {
+    stretches_of(logs, search).iter().map(|stretch| (stretch.last, stretch.differs)).collect()
+}
+
+#[test]
+fn without_log_matching_another_command_or_a_lower_term_ends_a_stretch() {
+    let one = log_with([(1, 0), (1, 0), (1, 7), (1, 0), (3, 0), (2, 0), (3, 0)]);
+    let other = log_with([(1, 0), (1, 0), (1, 8), (1, 0), (3, 0), (2, 0), (3, 0)]);
+    assert_eq!(ends(&[&one, &other], Search::EachIndex), [(2, false), (3, true), (5, false), (7, false)]);
+}
+
+#[test]
+fn the_first_difference_is_found_among_100_000_entries() {
+    let old = log_with((1..=90_000).map(|_| (1, 0)));
+    let new = log_with((1..=100_000).map(|index| (if index <= 61_234 { 1 } else { 2 }, 0)));
+    assert_eq!(ends(&[&old, &new], Search::Binary), [(61_234, false), (90_000, true), (100_000, false)]);
+}
+
+#[test]
+fn each_key_moment_of_the_library_fits_a_laptop() {
+    for builtin in library() {
+        for moment in builtin.scenario().key_moments {
+            let session = opened(&format!("#s={}&t={}", builtin.stem, moment.at.0));
+            let view = picture(&session, LAPTOP_PX);
+            assert_true(&session, &view);
+            assert!(!view.fit.scrolls, "{}: {}", moment.title, headings(&view));
+        }
+    }
+}
+
+#[test]
+fn all_fifty_entries_are_seen_to_differ_and_to_go() {
+    let view = picture(&opened("#s=replicate_fast_backtrack&t=977000"), PHONE_PX);
+    let first = view.fit.columns.iter().find(|column| column.differs).expect("the logs differ");
+    assert!(!first.is_fold && view.rows[0].last - first.first + 1 == 50, "{}", headings(&view));
+
+    let view = picture(&opened("#s=replicate_fast_backtrack&t=1066000"), PHONE_PX);
+    let removed = view.notes[0].below.iter().filter(|other| other.entry.mark == Mark::Removed);
+    // Clients have added some more meanwhile.
+    let last = picture(&opened("#s=replicate_fast_backtrack&t=1064000"), PHONE_PX).rows[0].last;
+    let removed: Vec<u64> = removed.flat_map(|other| other.indexes.clone()).collect();
+    assert_eq!(removed, (first.first..=last).collect::<Vec<_>>());
+}
+
+/// node-0 leads, and gets a write every 50 ms from 200 ms on. The last of 100 is a conditional one.
+fn writes_until(at_ms: u64) -> PageSession {
+    let write = |number: u64| json!({"at_ms": 200 + 50 * number, "do": "set", "client": "c", "key": "name", "value": "Alice"});
+    let mut steps: Vec<Value> = vec![json!({"at_ms": 10, "do": "timeout", "node": "node-0"})];
+    steps.extend((0..99).map(write));
+    steps.push(
+        json!({"at_ms": 5200, "do": "cas", "client": "c", "key": "name", "expected": "Alice", "value": "Bo"}),
+    );
+    let file =
+        json!({"version": 1, "name": "writes", "nodes": 5, "seed": 1, "until_ms": 9000, "steps": steps});
+    let mut session = playing(&Scenario::from_json(&file.to_string()).expect("it is valid"), 1.0);
+    session.update(PlaybackMsg::RunTo { at_us: at_ms * 1_000 });
+    session
+}
+
+#[test]
+fn a_fold_is_a_sentence_and_only_recent_entries_are_built() {
+    let session = writes_until(6_000);
+    let view = picture(&session, LAPTOP_PX);
+    let column = view.fit.columns[0];
+    let fold = fold_of(&session, &view, 1, column).expect("it has entries");
+    assert_eq!(
+        fold.sentence,
+        format!("entries 1 to {} of node-1, folded, term 1, known as committed", column.last)
+    );
+    assert_eq!(view.rows[1].cells.len() as u64, 1 + RECENT_INDEXES);
+}
+
+#[test]
+fn keys_reach_every_entry_and_a_selected_write_shows_its_condition() {
+    let session = writes_until(6_000);
+    let mut focus = Focus::default();
+    let mut view = picture(&session, PHONE_PX);
+    let last = view.last;
+    for index in (1..=last).rev() {
+        focus.choose(&view, next_entry(&view, "ArrowLeft").expect("there is an entry"));
+        view = focused(&session, PHONE_PX, focus.clone());
+        assert_eq!(view.selected, Some((0, index)));
+        assert!(view.fit.fold_at(index).is_none() && !view.fit.scrolls, "{index}: {}", headings(&view));
+        assert_eq!(view.rows[0].label_at(last) == Some("name = Bo if it is Alice"), index == last);
+    }
+}
+
+#[test]
+fn columns_change_only_with_a_new_index_and_not_under_the_pointer() {
+    let mut session = writes_until(3_000);
+    let mut before = picture(&session, LAPTOP_PX);
+    let held = before.fit.columns[..3].to_vec();
+    for at_ms in 3_001..3_400 {
+        session.update(PlaybackMsg::RunTo { at_us: at_ms * 1_000 });
+        let view = picture(&session, LAPTOP_PX);
+        assert_eq!(view.fit == before.fit, view.last == before.last, "at {at_ms} ms");
+        let pointed_at = focused(&session, LAPTOP_PX, Focus { held: held.clone(), ..Focus::default() });
+        assert!(pointed_at.fit.columns.starts_with(&held));
+        assert_true(&session, &pointed_at);
+        before = view;
+    }
+    assert!(!before.fit.columns.starts_with(&held));
+}
+
+#[test]
+fn an_open_question_keeps_its_choices_and_shows_no_difference() {
+    let session = opened("#questions=1.4");
+    let view = picture(&session, TINY_PX);
+    let row = &view.rows[view.choices_in.expect("entries are offered") as usize];
+    assert!(view.fit.is_folded && (1..=row.last).all(|index| view.fit.fold_at(index).is_none()));
+
+    let session = opened("#lesson=6.2");
+    assert!(stretches(&session).iter().any(|stretch| stretch.differs));
+    assert!(!headings(&picture(&session, TINY_PX)).contains('≠'));
+}
+
+#[test]
+fn the_folds_of_a_message_log_end_with_each_log() {
+    let mut session = opened(&format!("#messages={EXAMPLE_LOG}"));
+    session.read_recording(|| false);
+    let view = picture(&session, TINY_PX);
+    assert!(view.fit.is_folded);
+    for (node, row) in view.rows.iter().enumerate() {
+        for &column in &view.fit.columns {
+            assert_eq!(fold_of(&session, &view, node, column).is_some(), column.first <= row.last);
+        }
+    }
+}

@@ -1,0 +1,224 @@
+//! Builds the picture of the logs for a width: whole if they fit, and otherwise folded.
+
+use mini_raft_core::kv::Op;
+use mini_raft_core::raft::{Body, Index, NodeId, Payload};
+use mini_raft_core::sim::NetworkPayload;
+use mini_raft_course::parts::{Part, Parts};
+use mini_raft_course::reason::Reason;
+use mini_raft_sim::servers::log_of;
+
+use super::columns::{Priorities, choose_columns};
+use super::fit::{FoldedRoom, fit, two_line_width};
+use super::focus::Focus;
+use super::stretches::Stretch;
+use super::view::{LogView, labelled_log_view};
+use crate::analysis::data::{has_only_term, op_of};
+use crate::cluster_view::log::LogCell;
+use crate::graphics::entry::Mark;
+use crate::msg::{Selection, Unit};
+use crate::panels::stage::reason::shown_reason;
+use crate::panels::state_machines::light::lit_entries;
+use crate::session::PageSession;
+use crate::text::labels::{numbered_value_words, request_number_words};
+use crate::{text, tr};
+
+/// Each entry of the last so many indexes has an element, even inside a fold. Scripts rely on that.
+pub const RECENT_INDEXES: u64 = 40;
+/// So many entries show a conflict or a removal. More would leave no room for the newest.
+const CONFLICT_ENTRIES: usize = 2;
+
+type Label = fn(&Payload) -> String;
+
+/// Where and for whom the logs are drawn.
+#[derive(Clone, Debug)]
+pub struct PictureOptions {
+    /// 0 while the logs are hidden.
+    pub width_px: f64,
+    pub parts: Parts,
+    /// Whether the terms matter more than the labels, as in Figure 7.
+    pub is_about_terms: bool,
+    pub focus: Focus,
+}
+
+/// Builds the logs with their columns. The work does not depend on the length of the logs.
+pub fn log_picture(session: &PageSession, stretches: &[Stretch], options: &PictureOptions) -> LogView {
+    let mut view = LogView::default();
+    let labels = labels(session, options.parts);
+    for label in &labels {
+        view = whole_picture(session, options, *label);
+        if !view.fit.scrolls && !view.fit.is_narrow {
+            break;
+        }
+    }
+    for (row, lit) in view.rows.iter_mut().zip(lit_entries(session)) {
+        row.just_applied = lit;
+    }
+    let is_hidden = options.width_px == 0.0 || !options.parts.has(Part::Logs);
+    let is_whole = view.built.0 == view.first && !view.fit.needs_folds && options.focus.held.is_empty();
+    if !is_hidden && !is_whole {
+        fold(&mut view, session, stretches, options, labels[labels.len() - 1]);
+    }
+    view
+}
+
+/// Returns the ways to word an entry, the longest first. A run about sessions compares its first request with its last
+/// one, so it leaves out their key rather than fold. Beside the picture of a session, it may leave only their numbers.
+fn labels(session: &PageSession, parts: Parts) -> Vec<Label> {
+    if parts.has(Part::Laboratory) {
+        return vec![text::payload_label];
+    }
+    let names = session.names();
+    let mut labels = vec![names.entry_words()];
+    let is_of_course = session.course.lesson_of(session.run()).is_some_and(|open| open.unit != Unit::Own);
+    let shows_session = shown_reason(session) == Some(Reason::Session);
+    if (is_of_course || shows_session) && names.has_request_numbers {
+        labels.push(numbered_value_words);
+    }
+    if shows_session {
+        labels.push(request_number_words);
+    }
+    labels
+}
+
+/// Builds the recent indexes, with a column for each.
+fn whole_picture(session: &PageSession, options: &PictureOptions, label: Label) -> LogView {
+    let mut view = labelled_log_view(session, RECENT_INDEXES, label);
+    if options.parts.has(Part::Laboratory) {
+        // The laboratory's panels tell these, and its column is narrow.
+        view.beside.clear();
+        view.remark.clear();
+    }
+    if !options.parts.has(Part::Inspector) {
+        view.selected = options.focus.entry;
+    }
+    if let Some((node, index)) = view.selected {
+        add_cells(&mut view, session, index, label);
+        show_condition(&mut view, session, node, index);
+    }
+    view.fit = fit(&view, options.width_px, options.is_about_terms && options.parts.has(Part::Terms));
+    view
+}
+
+/// If this entry is a conditional write, adds the condition to its label.
+fn show_condition(view: &mut LogView, session: &PageSession, node: u32, index: u64) {
+    let entry = session.world().machine(NodeId(node)).and_then(|machine| log_of(machine).get(Index(index)));
+    let Some(Op::Cas { key, expected, value }) = entry.and_then(op_of) else { return };
+    let label = match expected {
+        Some(expected) => tr!("{key} = {value} if it is {expected}"),
+        None => tr!("{key} = {value} if there is none"),
+    };
+    if let Some(cell) = view.rows[node as usize].cells.iter_mut().find(|cell| cell.index == index) {
+        cell.label = label.into();
+    }
+}
+
+fn fold(
+    view: &mut LogView,
+    session: &PageSession,
+    stretches: &[Stretch],
+    options: &PictureOptions,
+    label: Label,
+) {
+    let mut stretches = stretches.to_vec();
+    if session.has_open_question() || !options.parts.has(Part::Terms) {
+        stretches.iter_mut().for_each(|stretch| stretch.differs = false);
+    }
+    // Removed entries, and the place for a lecture's next entry, may lie beyond the longest log.
+    if view.built.1 > view.last {
+        stretches.push(Stretch { first: view.last + 1, last: view.built.1, differs: false });
+    }
+    view.notes.iter_mut().for_each(|note| note.shorten_labels());
+
+    let room = FoldedRoom::new(view, &stretches, options.width_px);
+    let mut priorities = priorities(view, session, &stretches, &options.focus);
+    let selected = view.selected;
+    let mut entry_em = |index| {
+        add_cells(view, session, index, label);
+        two_line_width(view, index)
+    };
+    let mut columns = choose_columns(&stretches, &priorities, room.columns_em, &mut entry_em);
+    // Selecting an entry that is already in sight must not move the others.
+    if let Some((_, index)) = selected
+        && columns.iter().any(|column| column.is_fold && column.contains(index))
+    {
+        priorities.required.push(index);
+        columns = choose_columns(&stretches, &priorities, room.columns_em, &mut entry_em);
+    }
+
+    for column in &columns {
+        add_cells(view, session, column.first, label);
+        add_cells(view, session, column.last, label);
+    }
+    view.fit = room.fit(columns);
+    view.notes.iter_mut().for_each(|note| note.fold(&view.fit));
+}
+
+fn priorities(view: &LogView, session: &PageSession, stretches: &[Stretch], focus: &Focus) -> Priorities {
+    let mut required = Vec::new();
+    if session.has_open_question()
+        && let Some(row) = view.choices_in.and_then(|node| view.rows.get(node as usize))
+    {
+        required.extend(row.snapshot + 1..=row.last);
+    }
+    if session.run().is_by_hand() {
+        required.push(view.last + 1);
+    }
+
+    let mut wanted = Vec::new();
+    if let Some((fold, middle)) = focus.opened {
+        let around = (0..RECENT_INDEXES).flat_map(|step| [middle + step, middle.saturating_sub(step + 1)]);
+        wanted.push(around.filter(|index| fold.contains(*index)).collect());
+    }
+    wanted.push(discussed(view, session));
+    if let Some(conflict) = stretches.iter().find(|stretch| stretch.differs) {
+        wanted.push((conflict.first..=conflict.last).take(CONFLICT_ENTRIES).collect());
+    }
+    for is_removed in [true, false] {
+        for note in &view.notes {
+            let below = note.below.iter().filter(|other| (other.entry.mark == Mark::Removed) == is_removed);
+            wanted.push(below.map(|other| *other.indexes.end()).take(CONFLICT_ENTRIES).collect());
+        }
+    }
+    wanted.push((view.built.0..=view.last).rev().collect());
+    Priorities { held: focus.held.clone(), required, wanted }
+}
+
+/// Returns the indexes that the selected message, a finding or a card is about.
+fn discussed(view: &LogView, session: &PageSession) -> Vec<u64> {
+    let mut indexes: Vec<u64> = view.at_issue.into_iter().collect();
+    if let Selection::Message(id) = session.selection.current()
+        && let Some(flight) = session.world().flight(id)
+        && let NetworkPayload::Peer(message) = &*flight.payload
+        && let Body::AppendEntries(append) = &message.body
+    {
+        indexes.push(append.prev_log.index.0);
+    }
+    indexes.extend(view.notes.iter().filter_map(|note| note.wrong.or(note.decisive)));
+    if session.shows_lesson() {
+        indexes.extend(view.notes.iter().filter_map(|note| note.skipped.last()));
+    }
+    let named = session.course.highlight(session.run()).nodes;
+    indexes.extend(view.rows.iter().filter(|row| named.contains(&row.node)).map(|row| row.last));
+    indexes
+}
+
+/// Adds the entries at an index to the rows, which at first have only the recent ones.
+fn add_cells(view: &mut LogView, session: &PageSession, index: u64, label: Label) {
+    let world = session.world();
+    for row in &mut view.rows {
+        let Err(position) = row.cells.binary_search_by_key(&index, |cell| cell.index) else { continue };
+        if let Some(log) = session.message_log() {
+            if let Some((cell, proof)) = log.cell_at(row.node, index, session.run().now()) {
+                row.cells.insert(position, cell);
+                row.proofs.insert(position, proof);
+            }
+        } else if let Some(machine) = world.machine(NodeId(row.node))
+            && let Some(entry) = log_of(machine).get(Index(index))
+        {
+            row.cells.insert(position, LogCell::new(entry, label(&entry.payload).into()));
+            if has_only_term(world, entry.id()) {
+                row.reach.only_terms = row.reach.only_terms.max(index);
+            }
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! Divides the indexes into stretches, within which the logs compare in the same way. No fold spans two of them.
+
+use std::collections::BTreeSet;
+
+use mini_raft_core::raft::{Index, Log, Payload};
+use mini_raft_core::time::Micros;
+use mini_raft_sim::servers::log_of;
+
+use crate::session::PageSession;
+
+/// Indexes within which no log begins or ends, no two logs begin or cease to differ, and no log's term decreases.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Stretch {
+    pub first: u64,
+    pub last: u64,
+    /// Whether two logs are known to have different entries there.
+    pub differs: bool,
+}
+
+/// Changes whenever the stretches may change, and is quick to compare.
+pub struct LogsVersion {
+    run: u64,
+    /// The moment that is shown of a message log, whose world has no entries.
+    moment: Option<Micros>,
+    logs: Vec<Log>,
+}
+
+impl LogsVersion {
+    pub fn of(session: &PageSession) -> LogsVersion {
+        LogsVersion {
+            run: session.run().id(),
+            moment: session.message_log().map(|_| session.run().now()),
+            logs: session.world().machines().iter().map(log_of).cloned().collect(),
+        }
+    }
+}
+
+impl PartialEq for LogsVersion {
+    fn eq(&self, other: &LogsVersion) -> bool {
+        // A log that has a clone copies its last entries before it changes. So their address reveals a change even if
+        // the log ends as it did before, which can happen without Log Matching.
+        let ends = |log: &Log| (log.snapshot_id(), log.get(log.last().index).map(std::ptr::from_ref));
+        self.run == other.run
+            && self.moment == other.moment
+            && self.logs.iter().map(ends).eq(other.logs.iter().map(ends))
+    }
+}
+
+/// Returns the stretches from the first entry of any log to the last.
+pub fn stretches(session: &PageSession) -> Vec<Stretch> {
+    let Some(log) = session.message_log() else {
+        let logs: Vec<&Log> = session.world().machines().iter().map(log_of).collect();
+        let search = if session.analysis().is_broken() { Search::EachIndex } else { Search::Binary };
+        return stretches_of(&logs, search);
+    };
+    // The audit keeps a single tree of entries, whatever the program has sent. So the logs that it shows obey Log
+    // Matching, and what is unknown of a log is a prefix.
+    let now = session.run().now();
+    let (first, _) = log.indexes(now);
+    let rows = log.rows(now, 0..0);
+    let bounds = rows.iter().map(|row| first.max(row.last + 1)).chain([first]).collect();
+    let entries_at = |index: u64| {
+        let terms = rows.iter().map(|row| log.term_at(row.node, index, now));
+        terms.map(|term| Some(Content { term: term?, payload: None })).collect()
+    };
+    divide(&bounds, &entries_at, Search::Binary)
+}
+
+/// How the end of a stretch is found.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Search {
+    /// Relies on Log Matching: a term identifies the entry at an index, and logs that differ never agree again.
+    Binary,
+    /// Relies on nothing, for a run that has broken a guarantee.
+    EachIndex,
+}
+
+/// What is compared of an entry.
+#[derive(Clone, Copy, PartialEq)]
+struct Content<'a> {
+    term: u64,
+    payload: Option<&'a Payload>,
+}
+
+/// What each log has at one index. A missing or unknown entry is `None`, and is neither equal nor different.
+type Entries<'a> = Vec<Option<Content<'a>>>;
+
+pub(super) fn stretches_of(logs: &[&Log], search: Search) -> Vec<Stretch> {
+    let bounds = logs.iter().flat_map(|log| [log.first_index().0, log.last().index.0 + 1]).collect();
+    divide(&bounds, &|index| logs.iter().map(|log| content(log, index, search)).collect(), search)
+}
+
+fn content(log: &Log, index: u64, search: Search) -> Option<Content<'_>> {
+    let entry = log.get(Index(index))?;
+    Some(Content { term: entry.term.0, payload: (search == Search::EachIndex).then_some(&entry.payload) })
+}
+
+/// `bounds` has the first index of each log, and the one after its last.
+fn divide<'a>(
+    bounds: &BTreeSet<u64>,
+    entries_at: &dyn Fn(u64) -> Entries<'a>,
+    search: Search,
+) -> Vec<Stretch> {
+    let mut stretches = Vec::new();
+    let mut first = bounds.first().copied().unwrap_or(1);
+    for &bound in bounds {
+        while first < bound {
+            let known: Vec<Content> = entries_at(first).into_iter().flatten().collect();
+            // A gap between the logs can be too long to walk, and has nothing to compare.
+            let last = if search == Search::Binary || known.is_empty() {
+                search_last(first, bound - 1, entries_at)
+            } else {
+                walk_to_last(first, bound - 1, entries_at)
+            };
+            stretches.push(Stretch { first, last, differs: known.iter().any(|entry| *entry != known[0]) });
+            first = last + 1;
+        }
+    }
+    stretches
+}
+
+fn search_last<'a>(first: u64, limit: u64, entries_at: &dyn Fn(u64) -> Entries<'a>) -> u64 {
+    let at_first = entries_at(first);
+    let mut low = first;
+    let mut high = limit;
+    // Most stretches reach their limit.
+    let mut probe = limit;
+    while low < high {
+        if continues(&at_first, &entries_at(probe)) {
+            low = probe;
+        } else {
+            high = probe - 1;
+        }
+        probe = low + (high - low).div_ceil(2);
+    }
+    low
+}
+
+fn walk_to_last<'a>(first: u64, limit: u64, entries_at: &dyn Fn(u64) -> Entries<'a>) -> u64 {
+    let mut entries = entries_at(first);
+    for index in first..limit {
+        let next = entries_at(index + 1);
+        if !continues(&entries, &next) {
+            return index;
+        }
+        entries = next;
+    }
+    limit
+}
+
+/// Whether the same logs agree at both indexes, and no term decreases from one to the other.
+fn continues(earlier: &[Option<Content>], later: &[Option<Content>]) -> bool {
+    let term = |entry: Option<Content>| entry.map(|entry| entry.term);
+    (0..earlier.len()).all(|log| {
+        first_equal(earlier, log) == first_equal(later, log) && term(earlier[log]) <= term(later[log])
+    })
+}
+
+/// Returns the first log that has the same entry as this one.
+fn first_equal(entries: &[Option<Content>], log: usize) -> Option<usize> {
+    let own = entries[log]?;
+    entries.iter().position(|other| *other == Some(own))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unknown_entry_is_neither_equal_nor_different() {
+        let of_term = |term| Content { term, payload: None };
+        for (other_term, differs) in [(1, false), (2, true)] {
+            let entries_at = |index| vec![Some(of_term(1)), (index >= 7).then(|| of_term(other_term))];
+            assert_eq!(
+                divide(&BTreeSet::from([1, 21]), &entries_at, Search::Binary),
+                [Stretch { first: 1, last: 6, differs: false }, Stretch { first: 7, last: 20, differs }]
+            );
+        }
+    }
+}

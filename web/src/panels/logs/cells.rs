@@ -1,0 +1,139 @@
+//! The entries and the folds of one log.
+
+use leptos::prelude::*;
+use mini_raft_presenter::cluster_view::log::LogRow;
+use mini_raft_presenter::graphics::entry::EntryView;
+use mini_raft_presenter::graphics::term_colour::hue;
+use mini_raft_presenter::panels::logs::cell::LogCellView;
+use mini_raft_presenter::panels::logs::columns::Column;
+use mini_raft_presenter::panels::logs::fit::Fit;
+use mini_raft_presenter::panels::logs::focus::middle_of;
+use mini_raft_presenter::panels::logs::fold::fold_view;
+use mini_raft_presenter::panels::logs::picture::RECENT_INDEXES;
+use mini_raft_presenter::panels::logs::view::LogView;
+use web_sys::MouseEvent;
+
+use super::controls::{Controls, clicked_entry};
+use crate::state::use_shared;
+use crate::ui::{Entry, For};
+
+/// What identifies an element of a row.
+#[derive(Clone, Copy, Hash, PartialEq)]
+enum Key {
+    /// An entry, by its index.
+    Entry(u64),
+    /// A fold, by its position among the folds of its row. So it keeps its element while it grows.
+    Fold(usize),
+}
+
+#[component]
+pub(super) fn Cells(
+    view: Signal<LogView>,
+    row: Memo<LogRow>,
+    cells: Memo<Vec<LogCellView>>,
+    fit: Memo<Fit>,
+    controls: Controls,
+) -> impl IntoView {
+    let columns = Memo::new(move |_| keyed_columns(&row.read(), &fit.read()));
+    let is_folded = Memo::new(move |_| fit.read().is_folded);
+    let first_recent = Memo::new(move |_| view.read().built.0);
+    let keys = move || columns.read().iter().map(|(key, _)| *key).collect::<Vec<_>>();
+    let element = move |key: Key| match key {
+        Key::Entry(index) => entry(Memo::new(move |_| cell_at(&cells.read(), index)), Some(is_folded)),
+        Key::Fold(_) => {
+            let column = Memo::new(move |_| {
+                columns
+                    .read()
+                    .iter()
+                    .find(|(own, _)| *own == key)
+                    .map(|(_, column)| *column)
+                    .unwrap_or_default()
+            });
+            view! { <Fold row cells column first_recent controls/> }.into_any()
+        }
+    };
+    view! { <For each=keys key=|key| *key children=element/> }
+}
+
+/// Returns the columns in which this log has entries.
+fn keyed_columns(row: &LogRow, fit: &Fit) -> Vec<(Key, Column)> {
+    let mut keyed = Vec::new();
+    let mut folds = 0;
+    for column in fit.columns.iter().filter(|column| row.snapshot < column.first && column.last <= row.last) {
+        let key = if column.is_fold { Key::Fold(folds) } else { Key::Entry(column.first) };
+        folds += usize::from(column.is_fold);
+        keyed.push((key, *column));
+    }
+    keyed
+}
+
+/// A pile of entries. Each recent one has an invisible slice of it, for scripts.
+#[component]
+fn Fold(
+    row: Memo<LogRow>,
+    cells: Memo<Vec<LogCellView>>,
+    column: Memo<Column>,
+    first_recent: Memo<u64>,
+    controls: Controls,
+) -> impl IntoView {
+    let shared = use_shared();
+    let fold = Memo::new(move |_| {
+        let cells = cells.read();
+        fold_view(&row.read(), &cells, column.get(), &shared.names.read(), shared.parts.get())
+            .unwrap_or_default()
+    });
+    let upper = Memo::new(move |_| fold.read().upper.clone());
+    let lower = Memo::new(move |_| fold.read().lower.clone());
+    let sentence = move || fold.read().sentence.clone();
+    let recent = Memo::new(move |_| column.get().first.max(first_recent.get())..=column.get().last);
+    // After a jump in time, other entries reuse the elements: changing one is faster than building one.
+    let slots = move || recent.get().map(|index| index % RECENT_INDEXES);
+    let slice = move |slot: u64| {
+        let cell = Memo::new(move |_| {
+            let index = recent.get().find(|index| index % RECENT_INDEXES == slot)?;
+            cell_at(&cells.read(), index)
+        });
+        entry(cell, None)
+    };
+    let open = move |event: MouseEvent| {
+        if clicked_entry(&event).is_none() {
+            let node = row.read_untracked().node;
+            controls.choose((node, middle_of(column.get_untracked())));
+        }
+    };
+    view! {
+        <span
+            class="fold"
+            class:pile=move || { column.get().count() > 1 }
+            class:just-applied=move || fold.read().is_just_applied
+            data-hue=move || hue(lower.read().term)
+            role="gridcell"
+            aria-expanded="false"
+            aria-label=sentence
+            title=sentence
+            on:click=open
+        >
+            <Entry view=upper/>
+            <Entry view=lower/>
+            <span class="slices" class:after-older=move || { column.get().first < first_recent.get() } aria-hidden="true">
+                <For each=slots key=|slot| *slot children=slice/>
+            </span>
+        </span>
+    }
+}
+
+fn cell_at(cells: &[LogCellView], index: u64) -> Option<LogCellView> {
+    let position = cells.binary_search_by_key(&index, |cell| cell.entry.index).ok()?;
+    Some(cells[position].clone())
+}
+
+/// `cell` is `None` once the entry has left the picture. A slice never has two lines.
+fn entry(cell: Memo<Option<LogCellView>>, has_two_lines: Option<Memo<bool>>) -> AnyView {
+    let shared = use_shared();
+    let view = Memo::new(move |_| {
+        let has_two_lines = has_two_lines.is_some_and(|memo| memo.get());
+        let entry = cell.read().as_ref().map(|cell| cell.in_grid(&shared.names.read(), shared.parts.get()));
+        EntryView { has_two_lines, ..entry.unwrap_or_default() }
+    });
+    view! { <Entry view/> }.into_any()
+}

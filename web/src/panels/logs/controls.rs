@@ -1,0 +1,116 @@
+//! What the pointer and the keys do in the logs.
+
+use leptos::html;
+use leptos::prelude::*;
+use mini_raft_course::parts::Part;
+use mini_raft_presenter::msg::Selection;
+use mini_raft_presenter::panels::logs::focus::{Focus, entry_of, next_entry};
+use mini_raft_presenter::panels::logs::view::LogView;
+use web_sys::{Element, Event, KeyboardEvent, PointerEvent};
+
+use crate::browser;
+use crate::state::{Dispatcher, use_dispatcher, use_inspect, use_shared};
+use crate::ui::target_of;
+
+#[derive(Clone, Copy)]
+pub(super) struct Controls {
+    /// The element that has the keyboard's focus, and scrolls if even the folds do not fit.
+    pub(super) strip: NodeRef<html::Div>,
+    view: Signal<LogView>,
+    focus: RwSignal<Focus>,
+    has_inspector: Memo<bool>,
+    inspect: Callback<Selection>,
+    dispatcher: Dispatcher,
+}
+
+impl Controls {
+    pub(super) fn new(view: Signal<LogView>, focus: RwSignal<Focus>) -> Controls {
+        let shared = use_shared();
+        Controls {
+            strip: NodeRef::new(),
+            view,
+            focus,
+            has_inspector: Memo::new(move |_| shared.shows(Part::Inspector)),
+            inspect: Callback::new(use_inspect()),
+            dispatcher: use_dispatcher(),
+        }
+    }
+
+    /// Selects an entry, and opens the fold that it is in.
+    pub(super) fn choose(self, (node, index): (u32, u64)) {
+        self.focus.update(|focus| focus.choose(&self.view.read_untracked(), (node, index)));
+        if self.has_inspector.get_untracked() {
+            self.inspect.run(Selection::Entry { node, index });
+        }
+    }
+
+    /// Closes the opened fold. A selected entry would keep a part of it open.
+    pub(super) fn close(self) {
+        if self.has_inspector.get_untracked() && self.view.read_untracked().selected.is_some() {
+            self.dispatcher.select(Selection::Nothing);
+        }
+        self.focus.set(Focus::default());
+        browser::catch_focus(".simple-scroll");
+    }
+
+    pub(super) fn click(self, event: &Event) {
+        let Some(entry) = clicked_entry(event) else { return };
+        // Without an inspector to close, a second click ends the selection.
+        if !self.has_inspector.get_untracked() && self.focus.read_untracked().entry == Some(entry) {
+            self.focus.update(|focus| focus.entry = None);
+        } else {
+            self.choose(entry);
+        }
+    }
+
+    pub(super) fn press(self, event: &KeyboardEvent) {
+        // The buttons of a lecture keep their keys.
+        if target_of(event).is_some_and(|target| target.local_name() == "button") {
+            return;
+        }
+        if event.key() == "Escape" {
+            self.close();
+            return;
+        }
+        let entry = next_entry(&self.view.read_untracked(), &event.key());
+        let Some((node, index)) = entry else { return };
+        event.prevent_default();
+        event.stop_propagation();
+        self.choose((node, index));
+        // An entry in a fold gets its place only when the fold has opened.
+        request_animation_frame(move || {
+            if let Ok(Some(cell)) = document().query_selector(&format!("[data-log='node-{node}:{index}']")) {
+                browser::reveal(&cell);
+            }
+        });
+    }
+
+    /// Keeps the column under the mouse, and those before it, where they are.
+    pub(super) fn hold_columns(self, event: &PointerEvent) {
+        let Some(strip) = self.strip.get_untracked() else { return };
+        let fit = self.view.read_untracked().fit.clone();
+        // Held columns are anchored at the left, so logs that already scroll would jump.
+        let would_jump = fit.scrolls && self.focus.read_untracked().held.is_empty();
+        if event.pointer_type() != "mouse" || !fit.is_folded || would_jump {
+            return;
+        }
+        let first = strip.query_selector(".log-heading").ok().flatten();
+        let headings = std::iter::successors(first, Element::next_element_sibling);
+        let x = f64::from(event.client_x());
+        let count = headings.take_while(|heading| heading.get_bounding_client_rect().left() <= x).count();
+        let mut held = fit.columns;
+        held.truncate(count);
+        if self.focus.read_untracked().held != held {
+            self.focus.update(|focus| focus.held = held);
+        }
+    }
+
+    pub(super) fn release_columns(self) {
+        self.focus.update(|focus| focus.held.clear());
+    }
+}
+
+pub(super) fn clicked_entry(event: &Event) -> Option<(u32, u64)> {
+    let cell = target_of(event)?.closest("[data-log]").ok()??;
+    entry_of(&cell.get_attribute("data-log")?)
+}

@@ -1,0 +1,68 @@
+//! The legends of the logs.
+
+use leptos::prelude::*;
+use mini_raft_course::parts::Part;
+use mini_raft_presenter::cluster_view::log::LogRow;
+use mini_raft_presenter::graphics::term_colour::hue;
+use mini_raft_presenter::panels::logs::view::LogView;
+use mini_raft_presenter::panels::what_if::view::Overlay;
+use mini_raft_presenter::text::labels::committed_word;
+use mini_raft_presenter::{t, tr};
+
+use crate::state::use_shared;
+use crate::ui::{Term, around, known_as, ram};
+
+/// Says in plain words what the marks of an entry mean. An item is visible only while a log has its mark.
+#[component]
+pub(super) fn Legend(view: Signal<LogView>) -> impl IntoView {
+    let shared = use_shared();
+    let hides_safety = move || !shared.overlays.get().shows(Overlay::Entries);
+    let hides_terms = move || !shared.shows(Part::Terms);
+    // Entries that were given only by their terms show no command, like a no-op, but are no sign of a new leader.
+    let has_term_only_entries = move || view.read().rows.iter().any(|row| row.reach.only_terms > 0);
+    // The samples have the colour of an entry, because grey is that of a snapshot.
+    let hue =
+        move || hue(view.read().rows.iter().find_map(|row| row.cells.first()).map_or(1, |cell| cell.term));
+    let has_no_folds = move || !view.read().fit.columns.iter().any(|column| column.is_fold);
+    let no_row_has = move |has: fn(&LogRow) -> bool| move || !view.read().rows.iter().any(has);
+    let is_all_on_disk = no_row_has(|row| row.reach.durable < row.last);
+    view! {
+        <ul class="simple-key" aria-label=t!("How an entry is drawn")>
+            <li data-unused=no_row_has(|row| row.last > 0)>
+                <i class="entry" data-hue=hue data-look="committed"></i><span>{move || known_as(committed_word(shared.parts.get()))}</span>
+                <i class="entry" data-hue=hue data-look="open"></i>{t!("legend" => "not yet")}
+            </li>
+            <li data-key="no-op" hidden=has_term_only_entries data-unused=no_row_has(|row| row.cells.iter().any(|cell| cell.is_noop))>
+                <i class="crown"></i><Term id="no-op">{t!("a new leader")}</Term>
+            </li>
+            // Translators: an item of a legend. {term} is "term 2".
+            <li data-key="term" hidden=hides_terms data-unused=no_row_has(|row| !row.cells.is_empty())>{around(t!("t2:{term}"), view! { <Term id="term">{tr!("term {term}", term = 2)}</Term> })}</li>
+            // Translators: an item of a legend. A pile of nine entries has the label "×9".
+            <li data-key="fold" hidden=has_no_folds>{t!("×9: 9 entries")}</li>
+            <li hidden=hides_safety><i class="entry" data-safe="yes"></i>{t!("safe")}<i class="entry" data-safe="no"></i>{t!("could be lost")}</li>
+            <li
+                data-key="marks"
+                translate="no"
+                class:highlighted=move || shared.highlights(Part::ReplicationMarks)
+                hidden=move || !shared.shows(Part::ReplicationMarks)
+                data-unused=no_row_has(|row| row.progress.is_some())
+            >
+                <i class="match-mark"></i><Term id="match-index"/><i class="next-mark"></i><Term id="next-index"/>
+            </li>
+            <li data-key="unsynced" hidden=move || !shared.are_disks_the_subject.get() && !shared.shows(Part::Laboratory) data-unused=move || !shared.shows(Part::Laboratory) && is_all_on_disk()>
+                <i class="entry" data-unsynced="" data-tag=ram()></i><Term id="sync">{t!("not on disk yet")}</Term>
+            </li>
+        </ul>
+    }
+}
+
+/// The legend for a message log: what the messages prove of an entry.
+#[component]
+pub(super) fn ProofLegend() -> impl IntoView {
+    view! {
+        <ul class="simple-key" aria-label="How an entry is drawn">
+            <li><i class="entry"></i>"proven by its messages"</li>
+            <li><i class="entry" data-look="implied"></i><em>"inferred"</em></li>
+        </ul>
+    }
+}
