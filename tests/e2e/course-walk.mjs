@@ -7,8 +7,15 @@ export function installWalk(page, translate = (english) => english) {
   const names = Object.fromEntries(["Finish the course", "Hint"].map((name) => [name, translate(name)]));
   return page.evaluate(`
     window.look = () => [...(${cutWords})(), ...(${overlaps})(), ...(innerWidth < innerHeight || innerHeight <= 560 ? (${lookAtSmallWindow})() : [])];
-    window.excess = () => document.documentElement.scrollHeight - innerHeight;
+    window.excess = ${excess};
     window.walk = (answers) => (${walk})(${JSON.stringify(names)}, answers); 0`);
+}
+
+/** Returns by how many pixels the page is longer than its window. An upright window may scroll to the table of data. */
+export function excess() {
+  const table = innerWidth < innerHeight ? document.querySelector(".data-table") : null;
+  const allowed = Math.ceil(table?.getBoundingClientRect().height ?? 0);
+  return Math.max(0, document.documentElement.scrollHeight - innerHeight - allowed);
 }
 
 /** Returns the words that reach out of their button, or out of a box that does not scroll. */

@@ -38,7 +38,7 @@ use crate::panels::sign_in::SignIn;
 use crate::panels::simple_sidebar::SimpleSidebar;
 use crate::panels::speech::Speech;
 use crate::panels::stage::{Footer, Stage};
-use crate::panels::state_machines::RequestForm;
+use crate::panels::state_machines::{RequestForm, SimpleData};
 use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
 use crate::panels::typed_logs::TypedLogs;
@@ -154,6 +154,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             class:has-moves=move || has_moves() && !shared.shows(Part::Laboratory)
             class:has-many-servers=move || has_many_servers.get()
             class:has-description=move || !description.read().is_empty()
+            class:has-data=move || shared.has_data_table.get()
             data-panels=panels
             data-subject=subject
             data-message-log=move || shared.shows_message_log().then_some("")
@@ -236,6 +237,7 @@ fn Run(description: Memo<String>) -> impl IntoView {
             <div class="beside" inert=move || figure.get().is_some()>
                 <Show when=is_laboratory fallback=SimpleSidebar>
                     <InEnglish><Logs/></InEnglish>
+                    <Show when=move || !shared.shows_message_log() && !is_embedded.get()><SimpleData/></Show>
                     <Footer/>
                     <Show when=move || shared.shows_message_log() fallback=Sidebar><MessageLogSide/></Show>
                 </Show>

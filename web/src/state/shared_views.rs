@@ -11,6 +11,7 @@ use mini_raft_presenter::msg::{PageView, Selection};
 use mini_raft_presenter::panels::by_hand::view::{ByHandView, by_hand_view};
 use mini_raft_presenter::panels::logs::subject::{are_disks_the_subject, are_logs_the_subject};
 use mini_raft_presenter::panels::stage::scene::{Scene, hides_data, scene, tick};
+use mini_raft_presenter::panels::state_machines::keys::has_table;
 use mini_raft_presenter::panels::timeline::view::{TimelineView, timeline};
 use mini_raft_presenter::panels::what_if::view::{Overlays, WhatIfView, what_if_view};
 use mini_raft_presenter::session::{Highlight, PageSession};
@@ -63,6 +64,8 @@ pub struct SharedViews {
     pub are_disks_the_subject: Memo<bool>,
     /// Whether a server has more data than the one value that the stage shows in it.
     pub has_more_data: Memo<bool>,
+    /// Whether the table of data stands below the logs, without a click.
+    pub has_data_table: Memo<bool>,
 }
 
 /// The parts that Play shows.
@@ -190,6 +193,7 @@ impl SharedViews {
             are_disks_the_subject: run.view_of(steps_key, are_disks_the_subject),
             has_more_data: run
                 .view(Refresh::Event, move |session| parts.get().has(Part::Data) && hides_data(session)),
+            has_data_table: run.steady_view(has_table),
             parts,
             faq_entry,
             faq_actions,

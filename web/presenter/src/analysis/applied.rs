@@ -7,7 +7,7 @@ use mini_raft_core::raft::{Entry, Term};
 use mini_raft_core::sim::{EventKind, Machine};
 
 use super::data::{LOOK_BACK, Repeat, op_of, repeat};
-use super::{Analysis, BRIEFLY};
+use super::{Analysis, BRIEFLY, EVENTS_MAX};
 
 /// The entries that one server has just applied.
 #[derive(Clone, Debug, Default)]
@@ -36,6 +36,14 @@ impl<'a> Analysis<'a> {
             }
         }
         servers
+    }
+
+    /// Returns the entries that any server has applied in the latest events, the latest first.
+    pub fn applied_entries(self) -> impl Iterator<Item = &'a Entry> {
+        self.past.events.iter().rev().take(EVENTS_MAX).filter_map(|event| match &event.kind {
+            EventKind::Apply { entry, .. } => Some(entry),
+            _ => None,
+        })
     }
 }
 

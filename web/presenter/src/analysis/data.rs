@@ -136,6 +136,14 @@ fn differ(world: &World, one: &Machine, other: &Machine, key: &str) -> bool {
     value(world, one, key).zip(value(world, other, key)).is_some_and(|(one, other)| one != other)
 }
 
+/// Returns the first `count` keys of each server, except those with [invented](is_invented) values.
+pub fn stored_keys(world: &World, count: usize) -> impl Iterator<Item = &Arc<str>> {
+    world.machines().iter().flat_map(move |machine| {
+        let pairs = machine.kv().into_iter().flat_map(move |kv| kv.iter().take(count));
+        pairs.map(|(key, _)| key).filter(move |key| !is_invented(world, machine, key))
+    })
+}
+
 /// Returns the keys that any state machine of these worlds has, in alphabetical order.
 pub fn all_keys<'a>(worlds: &[&'a World]) -> BTreeSet<&'a Arc<str>> {
     let machines = worlds.iter().flat_map(|world| world.machines()).filter_map(Machine::kv);

@@ -56,6 +56,7 @@ pub fn Experiment() -> impl IntoView {
             <section
                 class="experiment"
                 class:succeeded=move || success.get().is_some()
+                class:finished=move || view.read().next.is_none()
                 data-untouched=move || view.read().is_untouched
                 data-empty-logs=move || view.read().are_logs_empty
                 aria-label=t!("Experiments")

@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 use super::inspector::title;
-use super::state_machines::{SimpleData, StateMachines};
+use super::state_machines::StateMachines;
 use crate::browser;
 use crate::state::{Preferences, Refresh, effect, tab, use_preferences, use_run};
 use crate::ui::{EnglishNote, InEnglish, named, scroll_into_view, sentence};
@@ -38,8 +38,7 @@ pub fn Sidebar() -> impl IntoView {
     view! { <InEnglish><Panels/></InEnglish> }
 }
 
-/// The tabs, and a container for each panel, of which only the open one has content. The servers' data follows, unless
-/// its own tab is open.
+/// The tabs, and a container for each panel, of which only the open one has content.
 #[component]
 fn Panels() -> impl IntoView {
     let Preferences { tab: open, embedded: is_embedded, .. } = use_preferences();
@@ -72,11 +71,9 @@ fn Panels() -> impl IntoView {
                     }
                 })
                 .collect_view()}
-            <Show when=move || *open.read() != tab::STATE>
-                // The text around an embedded page may refer to the data, so no tab hides it.
-                <Show when=move || is_embedded.get() fallback=SimpleData>
-                    <div class="panel embedded-data"><StateMachines/></div>
-                </Show>
+            // The text around an embedded page may refer to the data, so no tab hides it.
+            <Show when=move || is_embedded.get() && *open.read() != tab::STATE>
+                <div class="panel embedded-data"><StateMachines/></div>
             </Show>
         </aside>
     }

@@ -223,6 +223,7 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
             <text
                 translate="no"
                 class="node-value"
+                data-hue=move || face.read().lit_term.and_then(hue)
                 class:highlighted=is_highlighted(Part::Data)
                 font-size=value.size
                 textLength=value.is_condensed.then_some(WIDTH)

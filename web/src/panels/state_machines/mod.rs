@@ -1,6 +1,7 @@
 //! The state machines of all nodes side by side, and the form for client requests.
 
 mod form;
+mod row;
 mod simple;
 #[cfg(test)]
 mod tests;
@@ -51,7 +52,7 @@ fn Values(view: Signal<MachinesView>) -> impl IntoView {
                 "No keys yet: send a request, and see it applied on every node."
             </p>
             <p class="state-empty" hidden=move || view.read().more_keys == 0>
-                {move || format!("… and {} more keys", view.read().more_keys)}
+                {move || format!("… and at least {} more keys", view.read().more_keys)}
             </p>
         </div>
     }
@@ -93,7 +94,14 @@ fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
 /// The value of a key on the node in this column. A dash means that the node lacks the key. For a node that is down and
 /// has no value, the cell is empty.
 #[component]
-fn Value(view: Signal<MachinesView>, key: Arc<str>, position: usize) -> impl IntoView {
+fn Value(
+    view: Signal<MachinesView>,
+    key: Arc<str>,
+    position: usize,
+    /// Whether only screen readers and scripts get it.
+    #[prop(optional)]
+    is_unseen: Option<Memo<bool>>,
+) -> impl IntoView {
     let wanted_key = key.clone();
     let value = Memo::new(move |_| {
         let view = view.read();
@@ -109,6 +117,7 @@ fn Value(view: Signal<MachinesView>, key: Arc<str>, position: usize) -> impl Int
     view! {
         <td
             translate="no"
+            class:for-screen-readers=move || is_unseen.is_some_and(|is_unseen| is_unseen.get())
             data-differs=move || value.read().differs.to_string()
             data-kv=move || text().map(|_| format!("node-{}:{key}", node()))
             data-down=move || text().is_none().then(|| (!is_up()).to_string())

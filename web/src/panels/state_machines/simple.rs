@@ -1,4 +1,4 @@
-//! The data as Play and Learn show it, and the form with its answers.
+//! The data below the logs, and the form with its answers.
 
 use std::sync::Arc;
 
@@ -6,70 +6,108 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::graphics::text_width::text_width;
 use mini_raft_presenter::panels::checks::view::ChecksView;
-use mini_raft_presenter::panels::state_machines::view::{MachinesView, RequestState, state_view};
+use mini_raft_presenter::panels::state_machines::table::{DataTable, Room, applied_heading, data_table};
+use mini_raft_presenter::panels::state_machines::view::{RequestState, state_view};
 use mini_raft_presenter::t;
 
+use super::Requests;
 use super::form::Form;
-use super::{Requests, Value};
-use crate::state::{Refresh, use_run, use_shared};
-use crate::ui::{For, InEnglish, node_name, sentence};
+use super::row::{Columns, ServerRow};
+use crate::state::{Refresh, deduplicated, tab, use_preferences, use_run, use_shared};
+use crate::ui::{For, InEnglish, sentence, watch_size};
 
-/// The data of all servers: a row for each server, and a column for each key. The stage shows the key that matters, so
-/// beside the logs the table appears only while a server is selected. Screen readers and scripts can always read it.
+/// The width of the table until it is measured, in multiples of its font's size.
+const ASSUMED_WIDTH: f64 = 26.0;
+
+/// The data of all servers: a row for each server, and a column for each key.
+///
+/// Play and the laboratory show it once the run has a second key. Otherwise the stage shows the key that matters, and a
+/// plain table appears only while a server is selected. Screen readers and scripts can always read it.
 #[component]
 pub fn SimpleData() -> impl IntoView {
     let shared = use_shared();
-    let view: Signal<MachinesView> = use_run().view(Refresh::Text, state_view).into();
-    let keys = Memo::new(move |_| view.read().keys.iter().map(|row| row.key.clone()).collect::<Vec<_>>());
-    let rows = move || view.read().nodes.iter().map(|column| column.node).enumerate().collect::<Vec<_>>();
+    let has_table = shared.has_data_table;
+    let width = RwSignal::new(ASSUMED_WIDTH);
+    // The ruler is 1em high, so the result holds for any font and zoom.
+    let measure = move |width_px: f64, em_px: f64| {
+        if em_px > 0.0 {
+            width.set(width_px / em_px);
+        }
+    };
+    let is_expanded = RwSignal::new(false);
+    let columns =
+        use_columns(move || if is_expanded.get() { Room::Unlimited } else { Room::Width(width.get()) });
+    let Columns { table, latest_keys, view, other_keys, is_copy } = columns;
+    let rows = Memo::new(move |_| {
+        view.read().nodes.iter().map(|column| column.node).enumerate().collect::<Vec<_>>()
+    });
+    let row = move |(position, node): (usize, u32)| view! { <ServerRow columns position node/> };
+    let widths = Memo::new(move |_| table.read().columns.clone());
     let is_wanted = Memo::new(move |_| {
         !shared.shows(Part::Logs) || shared.stage.read().nodes.iter().any(|node| node.selected)
     });
-    let is_open = move || !shared.shows(Part::Laboratory) && is_wanted.get() && shared.has_more_data.get();
-    let row = move |(position, node): (usize, u32)| {
-        let is_up = Memo::new(move |_| view.read().nodes.get(position).is_some_and(|column| column.up));
-        let note = move || match (is_up.get(), keys.read().is_empty()) {
-            (false, _) => Some(t!("down")),
-            (true, true) => Some(t!("data of a server" => "empty")),
-            (true, false) => None,
-        };
-        let note = move || {
-            note().map(|note| view! { <td class="simple-note" colspan=keys.read().len().max(1)>{note}</td> })
-        };
-        view! {
-            <tr>
-                <th scope="row" translate="no">
-                    <span class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
-                        {node_name(node)}
-                    </span>
-                </th>
-                {note}
-                <For each=move || if is_up.get() { keys.get() } else { Vec::new() } key=Clone::clone let:key>
-                    <Value view key position/>
-                </For>
-            </tr>
-        }
+    let is_open = move || {
+        has_table.get() || (!shared.shows(Part::Laboratory) && is_wanted.get() && shared.has_more_data.get())
     };
     view! {
         <div
             class="simple-data"
+            class:data-table=move || has_table.get()
             class:for-screen-readers=move || !is_open()
-            hidden=move || !shared.shows(Part::Data)
+            hidden=move || !shared.shows(Part::Data) || (is_copy.get() && !has_table.get())
             tabindex=move || is_open().then_some("0")
             data-scrolls=""
             role="group"
             aria-label=t!("Data of all servers")
         >
-            <table>
-                <thead><tr><td></td><For each=move || keys.get() key=Clone::clone children=key_heading/></tr></thead>
-                <tbody><For each=rows key=|row| *row children=row/></tbody>
+            <Show when=move || has_table.get()><div class="data-ruler" use:watch_size=measure></div></Show>
+            <table style=("--data-columns", move || widths.get())>
+                <thead>
+                    <tr>
+                        <Show when=move || has_table.get() fallback=|| view! { <td></td> }>
+                            <th scope="col">{t!("Data")}</th>
+                            <th scope="col">{applied_heading()}</th>
+                        </Show>
+                        <For each=move || latest_keys.get() key=Clone::clone children=key_heading/>
+                        <For each=move || other_keys.get() key=Clone::clone let:key>
+                            <th scope="col" translate="no" class:for-screen-readers=move || has_table.get() title=key.clone()>{key.clone()}</th>
+                        </For>
+                    </tr>
+                </thead>
+                <tbody><For each=move || rows.get() key=|row| *row children=row/></tbody>
             </table>
+            <Show when=move || has_table.get() && (is_expanded.get() || table.read().has_more_keys)>
+                <button class="link" type="button" on:click=move |_| is_expanded.set(!is_expanded.get_untracked())>
+                    {move || if is_expanded.get() { t!("Fewer keys") } else { t!("More keys") }}
+                </button>
+            </Show>
         </div>
     }
 }
 
+/// Follows the data of the run. The keys written last keep pace with the logs, so that both light up together.
+fn use_columns(room: impl Fn() -> Room + Send + Sync + 'static) -> Columns {
+    let shared = use_shared();
+    let open_tab = use_preferences().tab;
+    let is_copy = Memo::new(move |_| shared.shows(Part::Laboratory) && *open_tab.read() == tab::STATE);
+    let view = use_run().view(Refresh::Text, state_view);
+    let table = use_run().view(Refresh::Event, move |session| {
+        if shared.has_data_table.get() { data_table(session, room()) } else { DataTable::default() }
+    });
+    let latest_keys = deduplicated(move || table.read().keys.clone());
+    let other_keys = deduplicated(move || {
+        if is_copy.get() {
+            return Vec::new();
+        }
+        let mut keys: Vec<_> = view.read().keys.iter().map(|row| row.key.clone()).collect();
+        keys.retain(|key| !latest_keys.read().contains(key));
+        keys
+    });
+    Columns { table: deduplicated(move || table.get()), latest_keys, view: view.into(), other_keys, is_copy }
+}
+
 fn key_heading(key: Arc<str>) -> impl IntoView {
-    view! { <th scope="col" translate="no" title=key.clone()>{key.clone()}</th> }
+    view! { <th class="data-key" scope="col" translate="no" title=key.clone()>{key.clone()}</th> }
 }
 
 /// The form that sends a request, and the answer to the last one.

@@ -1,6 +1,8 @@
 //! What the stage says about the present moment: the parts of the analysis that it has chosen.
 //! [`drawing`](super::drawing) gives them their places.
 
+use std::sync::Arc;
+
 use mini_raft_core::raft::NodeId;
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_course::reason::Reason;
@@ -58,6 +60,8 @@ pub(super) struct Moment<'a> {
     pub(super) reason: Option<Reason>,
     /// Whether the run is Play's scenario.
     pub(super) is_play_scenario: bool,
+    /// See [`PageSession::follows_data`].
+    pub(super) follows_data: bool,
     /// The names of the servers and clients at which the user or a lesson points.
     subject: Option<Vec<String>>,
     /// Whether the card of a lesson describes this moment.
@@ -125,7 +129,25 @@ fn faces(moment: &Moment, clients: &[ClientView]) -> Vec<Face> {
         }
         faces.push(face);
     }
+    if moment.follows_data
+        && let Some(key) = &key
+    {
+        light_values(moment.analysis, key, &mut faces);
+    }
     faces
+}
+
+/// Lights the value in each server that has just written this key.
+fn light_values(analysis: Analysis, key: &str, faces: &mut [Face]) {
+    let servers = analysis.world.machines().iter().zip(analysis.just_applied());
+    for (face, (machine, applied)) in faces.iter_mut().zip(servers) {
+        face.lit_term = applied.term_of_write(machine, key).map(|term| term.0);
+    }
+}
+
+/// Returns the key whose value stands in each server.
+pub(crate) fn key_on_stage(session: &PageSession) -> Option<Arc<str>> {
+    shown_key(&Moment::of(session, Parts::ALL))
 }
 
 /// Returns a number that changes whenever time alone may have changed the scene: all the time while a lease runs out
@@ -160,6 +182,7 @@ impl<'a> Moment<'a> {
             geometry: &session.player.stage.geometry,
             reason: shown_reason(session),
             is_play_scenario: session.shows_play_scenario(),
+            follows_data: session.follows_data(),
             subject: match session.selection.current() {
                 Selection::Node(node) => Some(vec![NodeId(node).to_string()]),
                 _ => session.course.subject(session.run()),

@@ -26,6 +26,8 @@ use crate::{t, text, tr};
 pub struct Face {
     /// Its value of the shown key.
     pub value: Option<ValueView>,
+    /// The term of the entry that has just written that value.
+    pub lit_term: Option<u64>,
     /// The rows of dots in its badge.
     pub counts: Vec<Count>,
     /// What its empty dots wait for, in a sentence.
@@ -85,7 +87,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>
         _ => Vec::new(),
     };
     let is_wrong = offence.is_some() || matches!(agreement, Agreement::Disagrees(_));
-    let mut face = Face { value, counts, awaited, tags, report: None, is_deposed, is_wrong };
+    let mut face = Face { value, lit_term: None, counts, awaited, tags, report: None, is_deposed, is_wrong };
     if sentences.is_empty() {
         return face;
     }

@@ -1,11 +1,6 @@
 //! The tallies, values and groups on the stage agree with the trace, at thousands of moments of many random runs.
 
-use std::collections::BTreeMap;
-
-use mini_raft_core::kv::KvMachine;
-use mini_raft_core::raft::{Index, NodeId, Payload, RoleName};
-use mini_raft_core::sim::EventKind;
-use mini_raft_core::sim::event::SnapshotOrigin;
+use mini_raft_core::raft::{NodeId, RoleName};
 use mini_raft_course::parts::Parts;
 
 use super::figure::Tone;
@@ -18,21 +13,12 @@ use crate::analysis::data::Agreement;
 use crate::analysis::tally::{Answer, Count, Subject, Tally};
 use crate::graphics::text_width::fitted;
 use crate::session::Movement;
+use crate::test_support::random_runs::data::Data;
 use crate::test_support::random_runs::reads::Reads;
-use crate::test_support::random_runs::witness::Witness;
 use crate::test_support::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
 
 /// Frames that follow each other seldom differ.
 const FRAMES_APART: usize = 6;
-
-/// The data after each index, and how far each server has come, from the events alone.
-#[derive(Default)]
-struct Data {
-    after: BTreeMap<Index, KvMachine>,
-    applied: BTreeMap<NodeId, Index>,
-    seen: usize,
-    rewinds: usize,
-}
 
 #[test]
 fn what_the_stage_shows_is_true() {
@@ -161,12 +147,11 @@ fn judge_scene(run: &RandomRun, data: &Data, verdicts: &mut Verdicts) {
         verdicts.judge(run, "Group", &tone, is_closed && is_right);
     }
     let Some(key) = shown_key(&Moment::of(&run.session, Parts::ALL)) else { return };
-    let value_at = |index: Option<&Index>| data.after.get(index?)?.get(&key);
     for (id, face) in witness.ids().zip(&scene.faces) {
         assert_eq!(face.value.is_none(), witness.server(id).is_down);
         let Some(shown) = &face.value else { continue };
-        let own = value_at(data.applied.get(&id));
-        let is_behind = own != value_at(data.applied.values().max());
+        let own = data.value_at(data.applied(id), &key);
+        let is_behind = own != data.newest_value(&key);
         let (head, tail) = shown.words.split_once('…').unwrap_or((&shown.words, &shown.words));
         let is_right = own
             .as_ref()
@@ -178,33 +163,5 @@ fn judge_scene(run: &RandomRun, data: &Data, verdicts: &mut Verdicts) {
             &shown.agreement,
             is_right && is_behind == (shown.agreement == Agreement::Behind),
         );
-    }
-}
-
-impl Data {
-    fn catch_up(&mut self, witness: &Witness) {
-        if self.rewinds != witness.rewinds {
-            *self = Data { rewinds: witness.rewinds, ..Data::default() };
-        }
-        for event in &witness.events[std::mem::replace(&mut self.seen, witness.events.len())..] {
-            let Some(id) = event.node else { continue };
-            let applied = match &event.kind {
-                EventKind::Apply { entry, .. } => {
-                    let mut kv = self.after.get(&entry.index.prev()).cloned().unwrap_or_default();
-                    if let Payload::Command(command) = &entry.payload {
-                        kv.apply(command);
-                    }
-                    self.after.insert(entry.index, kv);
-                    entry.index
-                }
-                EventKind::Snapshot { last_included, origin: SnapshotOrigin::Installed } => {
-                    last_included.index
-                }
-                EventKind::Restart { snapshot_index, .. } => *snapshot_index,
-                EventKind::Crash { .. } => Index::ZERO,
-                _ => continue,
-            };
-            self.applied.insert(id, applied);
-        }
     }
 }

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use mini_raft_core::kv::Op;
 use mini_raft_core::raft::Index;
 use mini_raft_core::sim::{Machine, World};
 
 use super::figure::NARROWEST;
 use super::scene::Moment;
-use crate::analysis::data::{Agreement, LOOK_BACK, command, is_invented, value};
+use crate::analysis::data::{Agreement, LOOK_BACK, command, is_invented, stored_keys, value};
 use crate::graphics::text_width::{fitted, text_width};
 use crate::msg::is_you;
 use crate::{t, tr};
@@ -59,33 +60,41 @@ pub struct ValueView {
 pub(super) fn shown_key(moment: &Moment) -> Option<Arc<str>> {
     let world = moment.analysis.world;
     if moment.analysis.is_broken() {
-        for key in stored_keys(world) {
+        for key in stored_keys(world, LOOK_BACK) {
             if world.machines().iter().any(|machine| moment.analysis.opponent(machine, key).is_some()) {
                 return Some(key.clone());
             }
         }
     }
-    last_requested_key(world)
+    // Until a new key has a value, the servers go on showing what they have.
+    last_requested_key(world, |op| !moment.follows_data || !writes_new_key(world, op))
         .or_else(|| last_recorded_key(world))
-        .or_else(|| stored_keys(world).min().cloned())
+        .or_else(|| first_stored_key(world))
+        .or_else(|| last_requested_key(world, |_| true))
+        .or_else(|| stored_keys(world, LOOK_BACK).min().cloned())
 }
 
-/// Returns the first few keys of each server.
-fn stored_keys(world: &World) -> impl Iterator<Item = &Arc<str>> {
-    world.machines().iter().flat_map(move |machine| {
-        let pairs = machine.kv().into_iter().flat_map(|kv| kv.iter().take(LOOK_BACK));
-        pairs.map(|(key, _)| key).filter(move |key| !is_invented(world, machine, key))
-    })
+/// Returns the first stored key in the alphabet, unless a server has an invented value for it.
+fn first_stored_key(world: &World) -> Option<Arc<str>> {
+    let key = stored_keys(world, LOOK_BACK).min()?;
+    let is_hidden = world.machines().iter().any(|machine| is_invented(world, machine, key));
+    if is_hidden { None } else { Some(key.clone()) }
 }
 
-/// Returns the key of the user's latest request, or else of the latest request of any client.
-fn last_requested_key(world: &World) -> Option<Arc<str>> {
+/// Whether an operation brings a value for a key that no server has.
+fn writes_new_key(world: &World, op: &Op) -> bool {
+    let mut stores = world.machines().iter().filter_map(Machine::kv);
+    op.value().is_some() && stores.all(|kv| kv.get(op.key()).is_none())
+}
+
+/// Returns the key of the user's latest request that `counts`, or else of the latest one of any client.
+fn last_requested_key(world: &World, counts: impl Fn(&Op) -> bool) -> Option<Arc<str>> {
     // Automatic clients change their keys faster than anybody could follow.
     let clients = world.clients().filter(|client| client.setup().is_none());
     let requests = clients.filter_map(|client| {
         let open = client.operation().map(|open| (open.started_at, &open.op));
         let ended = client.last().map(|ended| (ended.started_at, &ended.op));
-        let (started_at, op) = open.or(ended)?;
+        let (started_at, op) = open.into_iter().chain(ended).find(|(_, op)| counts(op))?;
         Some((is_you(client.id()), started_at, op.key().clone()))
     });
     requests.max().map(|(.., key)| key)

@@ -1,17 +1,17 @@
 //! The view of the state machines and of the user's requests.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use mini_raft_core::sim::{Machine, World};
 
 use crate::analysis::Analysis;
-use crate::analysis::data::all_keys;
 use crate::analysis::requests::{Progress, UserRequest};
 use crate::session::PageSession;
 use crate::{text, tr};
 
 /// Maximum number of visible keys. The others are counted.
-const KEYS_MAX: usize = 60;
+pub(super) const KEYS_MAX: usize = 60;
 /// Maximum number of visible requests. The newest come first.
 const REQUESTS_MAX: usize = 4;
 
@@ -22,7 +22,7 @@ pub struct MachinesView {
     pub nodes: Vec<StateColumn>,
     /// The keys that any node has, in alphabetical order.
     pub keys: Vec<KeyRow>,
-    /// The number of keys that are not shown.
+    /// The number of keys that are not shown. There may be more if the nodes have different keys.
     pub more_keys: u64,
     /// The user's requests, the newest first.
     pub requests: Vec<RequestView>,
@@ -149,7 +149,13 @@ fn state_view_of(world: &World) -> MachinesView {
         machines.iter().filter(|machine| machine.kv().is_some()).max_by_key(|machine| applied(machine));
     let most = ahead.map_or(0, applied);
 
-    let keys = all_keys(&[world]);
+    // The first keys of all nodes are among the first keys of each, so the rest need not be read.
+    let mut keys = BTreeSet::new();
+    let mut key_count = 0;
+    for kv in machines.iter().filter_map(Machine::kv) {
+        keys.extend(kv.iter().take(KEYS_MAX).map(|(key, _)| key));
+        key_count = key_count.max(kv.len()).max(keys.len());
+    }
     MachinesView {
         nodes: machines
             .iter()
@@ -160,7 +166,7 @@ fn state_view_of(world: &World) -> MachinesView {
                 behind: machine.kv().is_some() && applied(machine) < most,
             })
             .collect(),
-        more_keys: keys.len().saturating_sub(KEYS_MAX) as u64,
+        more_keys: key_count.saturating_sub(KEYS_MAX) as u64,
         keys: keys.into_iter().take(KEYS_MAX).map(|key| key_row(key, machines, ahead)).collect(),
         requests: Vec::new(),
     }

@@ -3,6 +3,7 @@
 //!
 //! `MINI_RAFT_PAGE_RUNS=1000 cargo test -p mini-raft-presenter is_true` plays more runs than usual.
 
+pub(crate) mod data;
 pub(crate) mod lectures;
 pub(crate) mod reads;
 pub(crate) mod witness;

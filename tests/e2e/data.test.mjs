@@ -1,0 +1,86 @@
+// The table of data below the logs.
+
+import assert from "node:assert/strict";
+
+import { accessibilityFindings, pageTest } from "./harness.mjs";
+import { frame, goTo, holds, isInSight, pause, switchView } from "./page-actions.mjs";
+
+const LAPTOP = { width: 1366, height: 650 };
+const KEYS = ["city", "name", "pet"];
+
+/**
+ * Opens a run in the laboratory that writes each key twice, one write every 100 ms, and goes to its end.
+ * node-3 is cut off before the last two writes, and node-4 is down.
+ */
+async function openRun(page, keys) {
+  const writes = ["one", "two"]
+    .flatMap((value) => keys.map((key) => ({ do: "set", client: "app", to: "node-0", key, value })))
+    .map((write, position) => ({ at_ms: 200 + 100 * position, ...write }));
+  const steps = [
+    { at_ms: 10, do: "timeout", node: "node-0" },
+    { at_ms: 150, do: "crash", node: "node-4" },
+    ...writes.slice(0, -2),
+    { at_ms: writes.at(-2).at_ms, do: "partition", groups: [["node-3"], ["node-0", "node-1", "node-2", "node-4"]] },
+    ...writes.slice(-2),
+  ];
+  await page.evaluate((text) => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File([text], "keys.json"));
+    document.body.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
+  }, JSON.stringify({ version: 1, name: "Keys", nodes: 5, seed: 1, until_ms: 600_000, steps }));
+  await page.getByText("Opened keys.json.").waitFor();
+  await pause(page);
+  await goTo(page, writes.at(-1).at_ms + 300);
+  await holds(page, keys.at(-1), "two", ["node-0"]);
+}
+
+const table = (page) => page.getByRole("group", { name: "Data of all servers" });
+const cells = (page, name) => table(page).getByRole("row", { name }).getByRole("cell").allTextContents();
+
+for (const [screen, viewport, view] of [
+  ["a laptop", LAPTOP, "Play"],
+  ["a laptop", LAPTOP, "Laboratory"],
+  ["a projector", { width: 1280, height: 720 }, "Play"],
+  ["a phone", { width: 360, height: 640 }, "Play"],
+]) {
+  pageTest(`On ${screen}, ${view} shows whose data is old`, { viewport: LAPTOP }, async ({ page }) => {
+    await openRun(page, KEYS);
+    await switchView(page, view);
+    if (screen === "a projector") await page.keyboard.press("z");
+    await page.setViewportSize(viewport);
+    await frame(page);
+    if (screen === "a phone") await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
+    await frame(page);
+    assert.deepEqual(await cells(page, "node-0"), ["7", "two", "two", "two"]);
+    assert.deepEqual(await cells(page, "node-3"), ["5 of 7", "two", "one(old)", "one(old)"]);
+    assert.deepEqual(await cells(page, "node-4"), ["down"]);
+    await holds(page, "pet", "one", ["node-3"]);
+    for (const cell of await table(page).getByRole("cell").all()) assert.ok(await isInSight(cell), await cell.textContent());
+    assert.ok(await isInSight(page.getByRole("rowheader", { name: "node-4" }).first()), "the last log");
+    assert.deepEqual(await accessibilityFindings(page), []);
+  });
+}
+
+pageTest("The table appears with the second key, whose value lights up", { viewport: LAPTOP }, async ({ page }) => {
+  await openRun(page, KEYS);
+  await goTo(page, 305);
+  await page.locator(".data-table").waitFor({ state: "detached" });
+  await goTo(page, 370);
+  await page.locator('.just-applied[data-kv="node-0:name"]').waitFor();
+  assert.equal(await page.locator('.just-applied[data-kv="node-0:city"]').count(), 0);
+});
+
+pageTest("Of many keys, the last ones are shown, and each value has one element", { viewport: LAPTOP }, async ({ page }) => {
+  const keys = [..."abcdefgh"];
+  const shown = () => page.locator(".data-key").allTextContents();
+  const names = () => page.locator('[data-kv^="node-0:"]').evaluateAll((all) => all.map((value) => value.dataset.kv).sort());
+  const expected = keys.map((key) => `node-0:${key}`);
+  await openRun(page, keys);
+  assert.deepEqual(await shown(), ["f", "g", "h"]);
+  assert.deepEqual(await names(), expected);
+  await page.getByRole("button", { name: "More keys" }).click();
+  assert.deepEqual(await shown(), keys);
+  assert.deepEqual(await names(), expected);
+  await page.getByRole("tab", { name: "Data" }).click();
+  assert.deepEqual(await names(), expected);
+});

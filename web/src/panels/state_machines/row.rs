@@ -1,0 +1,98 @@
+//! The row of one server in the table below the logs.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use mini_raft_presenter::graphics::term_colour::hue;
+use mini_raft_presenter::panels::state_machines::table::{DataTable, mark};
+use mini_raft_presenter::panels::state_machines::view::MachinesView;
+use mini_raft_presenter::t;
+
+use super::Value;
+use crate::state::use_shared;
+use crate::ui::{For, node_name};
+
+/// What the rows show.
+#[derive(Clone, Copy)]
+pub(super) struct Columns {
+    /// The values of the keys written last. It is empty until the page shows the table by itself.
+    pub table: Signal<DataTable>,
+    pub latest_keys: Signal<Vec<Arc<str>>>,
+    /// The values of all keys.
+    pub view: Signal<MachinesView>,
+    /// The keys that are not in `table`. Beside that, they are only for screen readers and scripts.
+    pub other_keys: Signal<Vec<Arc<str>>>,
+    /// Whether the tab *Data* is open. It then has the one `data-kv` element of each value.
+    pub is_copy: Memo<bool>,
+}
+
+#[component]
+pub(super) fn ServerRow(columns: Columns, position: usize, node: u32) -> impl IntoView {
+    let shared = use_shared();
+    let Columns { table, latest_keys, view, other_keys, .. } = columns;
+    let note = Memo::new(move |_| match table.read().rows.get(position) {
+        Some(row) => row.note,
+        None => plain_note(&view.read(), position),
+    });
+    let note_cell = move || {
+        let span = move || {
+            latest_keys.read().len() + other_keys.read().len() + usize::from(shared.has_data_table.get())
+        };
+        view! { <td class="simple-note" colspan=move || span().max(1)>{note}</td> }
+    };
+    let applied = move || table.read().rows.get(position).map(|row| row.applied.clone());
+    view! {
+        <tr>
+            <th scope="row" translate="no">
+                <span class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
+                    {node_name(node)}
+                </span>
+            </th>
+            <Show when=move || note.get().is_none() fallback=note_cell>
+                <td class="data-applied" translate="no" hidden=move || !shared.has_data_table.get()>{applied}</td>
+                <For each=move || latest_keys.get() key=Clone::clone let:key>
+                    <MarkedValue columns key position node/>
+                </For>
+                <For each=move || other_keys.get() key=Clone::clone let:key>
+                    <Value view key position is_unseen=shared.has_data_table/>
+                </For>
+            </Show>
+        </tr>
+    }
+}
+
+fn plain_note(view: &MachinesView, position: usize) -> Option<&'static str> {
+    if !view.nodes.get(position)?.up {
+        return Some(t!("down"));
+    }
+    view.keys.is_empty().then(|| t!("data of a server" => "empty"))
+}
+
+/// A value that lights up when it is written, and is marked when it is out of date.
+#[component]
+fn MarkedValue(columns: Columns, key: Arc<str>, position: usize, node: u32) -> impl IntoView {
+    let name = format!("node-{node}:{key}");
+    let cell = Memo::new(move |_| {
+        let table = columns.table.read();
+        let column = table.keys.iter().position(|other| *other == key)?;
+        table.rows.get(position)?.cells.get(column).cloned()
+    });
+    // One closure updates the whole cell. A closure for each attribute would wake at every change of the table.
+    move || {
+        let cell = cell.get()?;
+        let is_named = cell.value.is_some() && !columns.is_copy.get();
+        let text = cell.text().to_owned();
+        Some(view! {
+            <td class="data-value" translate="no" data-agreement=cell.agreement.name() data-hue=cell.lit_term.and_then(hue)>
+                <span
+                    class:just-applied=cell.lit_term.is_some()
+                    data-kv=is_named.then(|| name.clone())
+                    title=cell.value
+                >
+                    {text}
+                </span>
+                <small>{mark(cell.agreement)}</small>
+            </td>
+        })
+    }
+}
