@@ -39,7 +39,7 @@ for (const view of ["play", "laboratory"]) {
     await page.getByRole("gridcell", { name: /^entries 1 to \d+ of node-0, folded/ }).waitFor();
     const entries = await log(page, "node-0");
     assert.equal(entries.length, 40);
-    const { index, text } = entries[5];
+    const { index, text } = entries.slice(5).find((entry) => / = \S+$/.test(entry.text));
     const entry = page.locator(`[data-log="node-0:${index}"]`);
     const words = await entry.innerText();
     assert.match(words, /\w = \w/);

@@ -32,7 +32,7 @@ const LABEL_EM_MAX: f64 = 9.0;
 const SELECTED_LABEL_EM_MAX: f64 = 14.0;
 /// The margin, the border and the padding of an entry in folded logs.
 const FRAME_EM: f64 = 0.9;
-/// The estimate is too small for = and for digits in a wide font, and a folded column cannot grow.
+/// The estimate is too small for = and for digits in a wide font.
 const VALUE_WIDTH_FACTOR: f64 = 1.11;
 /// The font of folded logs grows with the width, within limits.
 const FOLDED_WIDTH_EM: f64 = 42.0;
@@ -56,7 +56,7 @@ pub struct Fit {
     pub scrolls: bool,
     /// Whether they are too long to be drawn whole.
     pub(super) needs_folds: bool,
-    /// Whether the columns have exactly their widths, entries have two lines, and there may be folds.
+    /// Whether the columns have their estimated widths, entries have two lines, and there may be folds.
     pub is_folded: bool,
     /// The widths of the two columns before the entries: the names, and the snapshots.
     leading_em: [f64; 2],
@@ -76,7 +76,16 @@ impl Fit {
     /// Returns the widths of all columns of the grid, as CSS.
     pub fn widths(&self) -> Vec<String> {
         let entries = self.columns.iter().map(|column| column.width_em);
-        self.leading_em.into_iter().chain(entries).map(|width| format!("{width:.2}em")).collect()
+        self.leading_em.into_iter().chain(entries).map(|width| self.track(width)).collect()
+    }
+
+    /// A reader may have chosen a wider font or spacing. A folded column then grows, rather than cut its words.
+    fn track(&self, width_em: f64) -> String {
+        if self.is_folded {
+            format!("minmax({width_em:.2}em, min-content)")
+        } else {
+            format!("{width_em:.2}em")
+        }
     }
 
     pub fn column_at(&self, index: u64) -> Option<Column> {
