@@ -59,6 +59,12 @@ impl Access {
         }
     }
 
+    /// The files that these flags name, and the authority of the cluster in `dir`.
+    pub(crate) fn files(&self, dir: &Path) -> Vec<PathBuf> {
+        let named = [&self.token.client_token_file, &self.ca_file, &self.proxy_login_file];
+        named.into_iter().flatten().cloned().chain([ca_file(dir)]).collect()
+    }
+
     /// The flags that give another command the same access, each after a space.
     pub(crate) fn arguments(&self) -> String {
         let flags = [

@@ -3,7 +3,7 @@
 
 use std::fs::File;
 use std::io::{self, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
 use mini_raft_core::scenario::{self, Scenario, limits};
@@ -35,6 +35,12 @@ pub(crate) fn scenario(name: &str) -> anyhow::Result<Scenario> {
     };
     let source = if name == "-" { "standard input" } else { name };
     Scenario::from_json(&text).map_err(|mistakes| anyhow::anyhow!("{}", complaint(source, &mistakes)))
+}
+
+/// The file from which the scenario `name` is read, if there is one. Standard input may be redirected from a file.
+pub(crate) fn file_of(name: &str) -> Option<PathBuf> {
+    let path = PathBuf::from(if name == "-" { "/dev/stdin" } else { name });
+    path.exists().then_some(path)
 }
 
 /// Lists the mistakes in the scenario from `source`, one on each line.

@@ -112,6 +112,15 @@ impl ClusterTarget {
         if self.url.is_empty() { Manifest::load(&self.dir).ok() } else { None }
     }
 
+    /// The files that a command may read to reach the cluster.
+    pub(crate) fn input_files(&self) -> Vec<PathBuf> {
+        let mut files = self.access.files(&self.dir);
+        if let Ok(manifest) = Manifest::load(&self.dir) {
+            files.extend(manifest.settings_files(&self.dir));
+        }
+        files
+    }
+
     /// Creates connections to the cluster, with the token that its nodes require.
     pub(crate) fn http(&self) -> anyhow::Result<Http> {
         self.access.http(&self.url, &self.dir, || {

@@ -1,20 +1,21 @@
 //! `mini-raft backup`: saves the store of one moment in a file.
 
+mod earlier;
+
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
-use anyhow::{Context, anyhow, ensure};
+use anyhow::{Context, ensure};
 use mini_raft_cli::duration;
 use mini_raft_node::backup::{BackupHead, is_backup};
 use mini_raft_node::client::{BackupFailure, ClusterClient};
-use mini_raft_node::storage::{Files, RealFiles};
 use serde_json::json;
-use tempfile::NamedTempFile;
 
 use crate::interrupt::{Interrupted, interrupted};
+use crate::output::file::{Content, OutputFile};
 use crate::output::progress;
 use crate::output::text::{counted, harmless, json_text, thousands};
 use crate::target::ClusterTarget;
@@ -25,6 +26,9 @@ use crate::{OutputFormat, exit, runtime};
 /// The backup has every write that was acknowledged before the command began. It replaces an earlier backup in
 /// FILE only when it is complete, checked and on the disk. Only you can read it. `mini-raft recover` makes a new cluster
 /// from it.
+///
+/// If the earlier backup is of another cluster, is ahead of the new one, or is damaged, the command keeps it as
+/// FILE.kept-1 (or the next free number), and warns.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
@@ -56,14 +60,18 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let name = args.file.display();
     let file = destination_of(&args.file)?;
+    let mut output = OutputFile::open(&file, Content::Backup, &args.target.input_files())?;
     let mut client = args.target.client(args.timeout)?;
-    let (head, bytes) = runtime::block_on(async {
+    let head = runtime::block_on(async {
         let interrupted = interrupted()?;
         tokio::select! {
-            saved = save(&mut client, &file) => saved,
+            fetched = fetch(&mut client, &mut output) => fetched,
             () = interrupted => Err(Interrupted("no backup was saved, and an earlier one stays").into()),
         }
     })?;
+    earlier::keep_unless_superseded(&file, &head).with_context(|| not_written(&file))?;
+    output.finish()?;
+    let bytes = file.metadata().with_context(|| format!("cannot read {name}"))?.len();
     let BackupHead { cluster, index, keys, .. } = head;
     exit::print_done(&match args.format {
         OutputFormat::Json => json_text(&json!({
@@ -108,30 +116,21 @@ fn head_of(file: &Path) -> io::Result<Vec<u8>> {
     Ok(head)
 }
 
-/// Writes a draft beside the file, and renames it when it is complete. Dropping the draft removes it.
-async fn save(client: &mut ClusterClient, file: &Path) -> anyhow::Result<(BackupHead, u64)> {
-    let unchanged = || format!("{} was not written", file.display());
-    let dir = file.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let mut draft = NamedTempFile::with_prefix_in(".mini-raft-backup-", dir)
-        // The error's own text names the draft, which nobody knows.
-        .map_err(|error| anyhow!("cannot create a file in {}: {}", dir.display(), error.kind()))
-        .with_context(unchanged)?;
+async fn fetch(client: &mut ClusterClient, output: &mut OutputFile) -> anyhow::Result<BackupHead> {
     let bar = progress::of_keys(0);
     let show = |done, total| {
         bar.set_length(total);
         bar.set_position(done);
     };
-    let head = client.backup(draft.as_file_mut(), show).await.map_err(|failure| match failure {
+    let head = client.backup(output, show).await.map_err(|failure| match failure {
         // The exit status depends on this type.
         BackupFailure::Call(failure) => anyhow::Error::from(failure),
         other => other.into(),
     });
     bar.finish_and_clear();
-    let head = head.with_context(unchanged)?;
-    let synced = draft.as_file().sync_all().and_then(|()| draft.as_file().metadata());
-    let bytes = synced.with_context(unchanged)?.len();
-    draft.persist(file).map_err(|failure| failure.error).with_context(unchanged)?;
-    let not_durable = || format!("{} is written, but a power failure may undo that", file.display());
-    RealFiles::at(dir).sync_dir("").with_context(not_durable)?;
-    Ok((head, bytes))
+    head.with_context(|| not_written(output.name()))
+}
+
+fn not_written(file: &Path) -> String {
+    format!("{} was not written", file.display())
 }

@@ -1,9 +1,11 @@
-//! `mini-raft inspect`: what a data directory holds, and what is wrong with it.
+//! `mini-raft inspect`: what a data directory or a backup holds, and what is wrong with it.
+
+mod backup;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use anyhow::bail;
+use anyhow::{bail, ensure};
 use data_encoding::BASE64;
 use mini_raft_cli::shell::shell_word;
 use mini_raft_core::raft::{Configuration, Entry, EntryId, NodeId, Payload};
@@ -20,7 +22,7 @@ use crate::{FAILED, OutputFormat};
 /// Maximum number of characters of a value in the output for people.
 const VALUE_SHOWN: usize = 60;
 
-/// Show what the data directory of a node holds, and what is wrong with it.
+/// Show what a data directory or a backup holds, and what is wrong with it.
 ///
 /// The command takes no lock and changes nothing, so you can also use it while the node runs. The node may then have
 /// changed the directory since.
@@ -30,15 +32,16 @@ Examples:
   mini-raft inspect data/node-0
   mini-raft inspect data/node-0 --entries 20
   mini-raft inspect data/node-0 --format json --entries
+  mini-raft inspect kv.backup
 
 Exit status:
-  0  the directory is complete and undamaged
+  0  the directory or backup is complete and undamaged
   1  something is damaged, missing or of a later version
-  2  the directory is not the data directory of a node, or cannot be read")]
+  2  it is neither the data directory of a node nor a backup, or cannot be read")]
 pub(crate) struct Args {
-    /// The data directory of a node.
-    #[arg(value_name = "DIR")]
-    dir: PathBuf,
+    /// The data directory of a node, or a file of `mini-raft backup`.
+    #[arg(value_name = "DIR|FILE")]
+    path: PathBuf,
 
     /// Show the last N entries of the log; all of them without a number.
     #[arg(long, value_name = "N", num_args = 0..=1, default_missing_value = "18446744073709551615")]
@@ -50,18 +53,20 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
-    if Manifest::exists(&args.dir) {
-        let dir = args.dir.display();
-        let first = shell_word(args.dir.join("node-0"));
+    if Manifest::exists(&args.path) {
+        let dir = args.path.display();
+        let first = shell_word(args.path.join("node-0"));
         bail!("{dir} holds a cluster, in which each node has a directory: `mini-raft inspect {first}`");
     }
-    if !args.dir.exists() {
-        bail!("there is no directory {}", args.dir.display());
+    if !args.path.exists() {
+        bail!("there is no directory or file {}", args.path.display());
     }
-    if !args.dir.is_dir() {
-        bail!("{} is a file: give the data directory of a node", args.dir.display());
+    if !args.path.is_dir() {
+        ensure!(args.entries.is_none(), "--entries needs a data directory: a backup has keys, but no log");
+        return backup::run(&args.path, args.format);
     }
-    let inspection = Inspection::of(&args.dir)?;
+    let mut inspection = Inspection::of(&args.path)?;
+    inspection.notes.extend(membership_note(&inspection));
     let last_entries = args.entries.map(|count| {
         let count = usize::try_from(count).unwrap_or(usize::MAX).min(inspection.entries.len());
         &inspection.entries[inspection.entries.len() - count..]
@@ -75,8 +80,18 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(if is_whole { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
+/// Says if the node is not among the members. The log of a removed node may end with the joint configuration, in which
+/// it is still an outgoing voter.
+fn membership_note(inspection: &Inspection) -> Option<String> {
+    let node = inspection.identity.as_ref()?.node;
+    let (_, configuration) = inspection.configuration.as_ref()?;
+    if configuration.voters().contains(&node) || configuration.learners().contains(&node) {
+        return None;
+    }
+    Some(format!("by its log, {node} is removed or not added yet, so it may lack many writes"))
+}
+
 fn as_text(style: Style, inspection: &Inspection, last_entries: Option<&[Entry]>) -> String {
-    let mut text = String::new();
     let mut rows = node_rows(inspection);
     rows.extend(storage_rows(inspection));
     for entry in last_entries.unwrap_or_default() {
@@ -85,10 +100,15 @@ fn as_text(style: Style, inspection: &Inspection, last_entries: Option<&[Entry]>
     for note in &inspection.notes {
         rows.push(("note", harmless(note)));
     }
+    rows_as_text(style, &rows) + &problems_as_text(style, inspection)
+}
+
+fn rows_as_text(style: Style, rows: &[(&str, String)]) -> String {
+    let mut text = String::new();
     for (name, value) in rows {
         text.push_str(&format!("{}  {value}\n", style.bold(&format!("{name:13}"))));
     }
-    text + &problems_as_text(style, inspection)
+    text
 }
 
 /// Labels and values that say whose directory it is, and its term and vote.
@@ -256,7 +276,7 @@ fn as_json(args: &Args, inspection: &Inspection, last_entries: Option<&[Entry]>)
         })
     });
     let mut value = json!({
-        "directory": args.dir.display().to_string(),
+        "directory": args.path.display().to_string(),
         "cluster": inspection.identity.as_ref().map(|identity| &identity.cluster),
         "node": inspection.identity.as_ref().map(|identity| identity.node),
         "disk": inspection.disk_id.map(hex),

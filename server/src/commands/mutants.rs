@@ -4,12 +4,12 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use anyhow::Context;
 use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::swarm::{Finding, draw_without, minimize, unmask};
 use serde_json::{Value, json};
 
 use crate::commands::rules;
+use crate::output::file::{Content, OutputFile};
 use crate::output::{pipe, progress};
 use crate::{FAILED, OutputFormat, parallel};
 
@@ -67,6 +67,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     // Without a rule of pace, a cluster only makes progress later. A random search cannot tell that from a slow one.
     let can_be_found = Rule::ALL.iter().copied().filter(|rule| rule.breaks() != Breaks::Pace);
     let rules = if args.rules.is_empty() { can_be_found.collect() } else { args.rules.clone() };
+    let output = args.output.as_ref().map(|file| OutputFile::open(file, Content::Report, &[])).transpose()?;
     let jobs = parallel::jobs(args.jobs);
     let bar = progress::of_runs(rules.len() as u64);
     let found = find_all(&rules, args.seeds, jobs, |done| bar.set_position(done))?;
@@ -75,9 +76,13 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         OutputFormat::Text => as_markdown(&rules, &found, args.seeds),
         OutputFormat::Json => as_json(&rules, &found),
     };
-    match &args.output {
-        Some(file) => std::fs::write(file, text)
-            .with_context(|| format!("cannot write the table to {}", file.display()))?,
+    match output {
+        Some(output) => {
+            if let Err(error) = output.save(&text) {
+                pipe::to_stdout(&text)?;
+                return Err(error);
+            }
+        }
         None => pipe::to_stdout(&text)?,
     }
     Ok(if found.iter().all(Option::is_some) { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })

@@ -1,8 +1,7 @@
 //! `mini-raft record`: the feeds of all nodes as one trace.
 
 use std::collections::BTreeMap;
-use std::io::{BufWriter, Write};
-use std::path::Path;
+use std::io::BufWriter;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -11,7 +10,6 @@ use std::time::Duration;
 use anyhow::Context;
 use indicatif::ProgressBar;
 use mini_raft_cli::duration;
-use mini_raft_harness::cluster::private;
 use mini_raft_node::client::view::ClusterView;
 use mini_raft_node::client::{CallFailure, Http, ReportedPeer, SILENT_WAIT_MAX};
 use mini_raft_node::recording::{Count, FinishedRecording, gather, write};
@@ -19,6 +17,7 @@ use serde_json::json;
 use tokio::sync::watch;
 
 use crate::interrupt::{self, INTERRUPTED, interrupted};
+use crate::output::file::{Content, OutputFile};
 use crate::output::text::{counted, harmless, json_line};
 use crate::output::{pipe, progress, waits};
 use crate::target::{ClusterTarget, STATUS_MAX};
@@ -59,13 +58,8 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
-    // The file is opened before the recording, so that an error shows at once.
-    let out: Box<dyn Write> = match args.output.as_str() {
-        "-" => pipe::trace_to_stdout(),
-        path => {
-            Box::new(private::create(Path::new(path)).with_context(|| format!("cannot write to {path}"))?)
-        }
-    };
+    let mut output =
+        OutputFile::open_or_stdout(&args.output, Content::Recording, &args.target.input_files())?;
     let gathering = runtime::block_on(record(args))?;
     let silent: Vec<(String, String)> =
         gathering.silent().map(|(node, why)| (node.id.to_string(), why.to_owned())).collect();
@@ -78,8 +72,8 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         let why = format!("no node sent its events: does the {} run? (mini-raft status)", args.target.name());
         return Err(CallFailure::Unavailable(why).into());
     }
-    let summary =
-        write(gathering, BufWriter::new(out)).with_context(|| format!("cannot write to {}", args.output))?;
+    let summary = write(gathering, BufWriter::new(&mut output)).with_context(|| output.cannot_write())?;
+    output.finish()?;
     match args.format {
         OutputFormat::Text => pipe::to_stderr(&format!(
             "recorded {} of {}{}\n",

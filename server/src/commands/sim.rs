@@ -1,8 +1,10 @@
 //! `mini-raft sim`: runs a scenario, traces it, and says whether what it expects came true.
 
-use std::fs::File;
 use std::io::{BufWriter, Write};
+use std::path::PathBuf;
 use std::process::ExitCode;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use anyhow::{Context, bail};
 use mini_raft_audit::MessageWriter;
@@ -14,10 +16,11 @@ use mini_raft_core::text::escaped_json;
 use mini_raft_core::time::Micros;
 use mini_raft_core::trace::{Summary, TraceWriter};
 
+use crate::output::file::{Content, OutputFile};
 use crate::output::pipe;
 use crate::output::progress::RunProgress;
 use crate::output::text::{Style, counted, hang, harmless, pad, width_of_stderr, width_of_stdout, wrap};
-use crate::{FAILED, OutputFormat, input};
+use crate::{FAILED, OutputFormat, input, interrupt};
 
 /// Run a scenario in the simulator.
 ///
@@ -96,8 +99,17 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
             pipe::to_stderr(&labelled("note: ", &note, width_of_stderr()))?;
         }
     }
-    let (report, summary) = simulate(&scenario, args.trace.as_deref(), args.messages.as_deref())?;
     let stdout_is_taken = [&args.trace, &args.messages].iter().any(|file| file.as_deref() == Some("-"));
+    let mut in_use: Vec<PathBuf> = input::file_of(name).into_iter().collect();
+    if stdout_is_taken {
+        in_use.push("/dev/stdout".into());
+    }
+    let mut trace = Destination::open("trace", args.trace.as_deref(), &in_use)?;
+    in_use.extend(args.trace.as_ref().map(PathBuf::from));
+    let mut messages = Destination::open("message log", args.messages.as_deref(), &in_use)?;
+    let (report, summary) = simulate(&scenario, &mut trace, &mut messages)?;
+    // Both are finished, and the run is reported, even if the first has failed.
+    let saved = trace.finish().and(messages.finish());
     let text = match args.format {
         OutputFormat::Json => escaped_json(&(report.to_json(&scenario, summary) + "\n")),
         OutputFormat::Text if stdout_is_taken => {
@@ -110,6 +122,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     } else {
         pipe::to_stdout(&text)?;
     }
+    saved?;
     Ok(if report.ok() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
@@ -130,11 +143,12 @@ fn until(text: &str) -> anyhow::Result<Micros> {
 /// Plays the scenario, and hashes every line of its trace. Writes the trace and the message log where they are wanted.
 fn simulate(
     scenario: &Scenario,
-    trace: Option<&str>,
-    messages: Option<&str>,
+    trace: &mut Destination,
+    messages: &mut Destination,
 ) -> anyhow::Result<(Report, Summary)> {
-    let mut trace = Destination::open("trace", trace)?;
-    let mut messages = Destination::open("message log", messages)?;
+    // Without a draft to remove, a signal may end the process at once.
+    let has_draft = trace.uses_draft() || messages.uses_draft();
+    let interrupted = if has_draft { interrupt::flag()? } else { Arc::default() };
     let mut progress = RunProgress::new(scenario.until);
     let mut trace_writer = TraceWriter::start(scenario, &mut trace.lines);
     let mut message_writer = if messages.file.is_some() {
@@ -143,6 +157,11 @@ fn simulate(
         None
     };
     let report = play(scenario, |event: &Event| {
+        if interrupted.load(Ordering::Relaxed) {
+            trace.file = None;
+            messages.file = None;
+            interrupt::end_process();
+        }
         trace_writer.event(event, &mut trace.lines);
         trace.pass_on();
         if let Some(writer) = &mut message_writer {
@@ -153,8 +172,6 @@ fn simulate(
     });
     progress.finish();
     let summary = trace_writer.end(scenario.until, &mut trace.lines);
-    // Both are flushed, even if the first has failed.
-    trace.finish().and(messages.finish())?;
     Ok((report, summary))
 }
 
@@ -163,8 +180,7 @@ struct Destination {
     what: &'static str,
     /// The lines that are not passed on yet.
     lines: String,
-    /// The name and the stream.
-    file: Option<(String, BufWriter<Box<dyn Write>>)>,
+    file: Option<BufWriter<OutputFile>>,
     size: Size,
     /// The first error. Nothing is written after it.
     result: anyhow::Result<()>,
@@ -196,18 +212,14 @@ impl Size {
 impl Destination {
     /// Opens the file `name`, or standard output for `-`. Without a name, the lines are dropped. `what` names the
     /// content in messages.
-    fn open(what: &'static str, name: Option<&str>) -> anyhow::Result<Destination> {
-        let mut file = None;
-        if let Some(name) = name {
-            let stream: Box<dyn Write> = match name {
-                "-" => pipe::trace_to_stdout(),
-                path => Box::new(
-                    File::create(path).with_context(|| format!("cannot write the {what} to {path}"))?,
-                ),
-            };
-            file = Some((name.to_owned(), BufWriter::new(stream)));
-        }
+    fn open(what: &'static str, name: Option<&str>, in_use: &[PathBuf]) -> anyhow::Result<Destination> {
+        let output = name.map(|name| OutputFile::open_or_stdout(name, Content::Trace, in_use)).transpose()?;
+        let file = output.map(BufWriter::new);
         Ok(Destination { what, lines: String::new(), file, size: Size::default(), result: Ok(()) })
+    }
+
+    fn uses_draft(&self) -> bool {
+        self.file.as_ref().is_some_and(|stream| stream.get_ref().uses_draft())
     }
 
     fn pass_on(&mut self) {
@@ -219,7 +231,7 @@ impl Destination {
 
     /// Writes the pending lines to the file, if there is one, and tells the user when it grows large.
     fn write(&mut self) -> anyhow::Result<()> {
-        let Some((name, stream)) = &mut self.file else { return Ok(()) };
+        let Some(stream) = &mut self.file else { return Ok(()) };
         let what = self.what;
         if self.size.grow(self.lines.len()) {
             let mib = self.size.bytes >> 20;
@@ -227,14 +239,16 @@ impl Destination {
                 "note: the {what} has {mib} MiB, and grows: --until-ms ends the run sooner\n"
             ))?;
         }
-        stream.write_all(self.lines.as_bytes()).with_context(|| format!("cannot write the {what} to {name}"))
+        stream.write_all(self.lines.as_bytes()).with_context(|| stream.get_ref().cannot_write())
     }
 
     fn finish(mut self) -> anyhow::Result<()> {
         self.pass_on();
         self.result?;
-        let Some((name, mut stream)) = self.file else { return Ok(()) };
-        stream.flush().with_context(|| format!("cannot write the {} to {name}", self.what))
+        let Some(mut stream) = self.file else { return Ok(()) };
+        stream.flush().with_context(|| stream.get_ref().cannot_write())?;
+        let (output, _) = stream.into_parts();
+        output.finish()
     }
 }
 
@@ -350,7 +364,7 @@ fn seconds(span: Micros) -> String {
 mod tests {
     use mini_raft_core::scenario::Scenario;
 
-    use super::{Size, as_text, simulate};
+    use super::{Destination, Size, as_text, simulate};
     use crate::output::text::Style;
 
     #[test]
@@ -361,7 +375,8 @@ mod tests {
                 "expect":[{"at_ms":900,"leader":false}]}"#,
         )
         .expect("a scenario");
-        let (report, summary) = simulate(&scenario, None, None).expect("it runs");
+        let nowhere = || Destination::open("trace", None, &[]).expect("no file is opened");
+        let (report, summary) = simulate(&scenario, &mut nowhere(), &mut nowhere()).expect("it runs");
         let text = |width| as_text(&scenario, &report, summary, Style::plain(), width);
         assert!(text(50).contains("was skipped") && text(50).contains("FAILED"), "{}", text(50));
         assert!(text(50).lines().all(|line| line.chars().count() <= 50), "{}", text(50));

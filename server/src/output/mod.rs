@@ -1,5 +1,6 @@
-//! What the commands write to a terminal or a pipe.
+//! What the commands write to a terminal, a pipe or a file.
 
+pub(crate) mod file;
 pub(crate) mod logging;
 pub(crate) mod waits;
 

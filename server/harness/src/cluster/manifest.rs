@@ -3,7 +3,7 @@
 use std::fs;
 use std::io::{ErrorKind, Write};
 use std::net::{Ipv4Addr, TcpStream};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
@@ -119,6 +119,13 @@ impl Manifest {
     /// Whether there is a cluster in this directory.
     pub fn exists(dir: &Path) -> bool {
         dir.join(FILE).exists()
+    }
+
+    /// The paths from which the cluster in `dir` may take its settings: this manifest, and the values of its flags.
+    pub fn settings_files(&self, dir: &Path) -> Vec<PathBuf> {
+        let values =
+            self.flags.iter().map(|flag| flag.split_once('=').map_or(flag.as_str(), |(_, value)| value));
+        values.map(PathBuf::from).chain([dir.join(FILE)]).collect()
     }
 
     /// Reads the manifest of the cluster in this directory.

@@ -1,8 +1,6 @@
 //! Files that only this user may read, because they contain what clients wrote and what nodes log about it.
 
-use std::fs::{File, OpenOptions};
-use std::io;
-use std::path::Path;
+use std::fs::OpenOptions;
 
 use mini_raft_node::platform::os;
 
@@ -12,14 +10,6 @@ pub fn options() -> OpenOptions {
     let mut options = os::private_file();
     options.create(true).write(true);
     options
-}
-
-/// Opens such a file for writing, and empties it if it exists.
-///
-/// # Errors
-/// If the file cannot be written.
-pub fn create(path: &Path) -> io::Result<File> {
-    options().truncate(true).open(path)
 }
 
 #[cfg(all(test, unix))]
@@ -34,11 +24,10 @@ mod tests {
         let dir = tempfile::tempdir().expect("a directory");
         let path = dir.path().join("file");
         let mode = || fs::metadata(&path).expect("it is there").permissions().mode() & 0o777;
-        create(&path).expect("it is made");
+        options().open(&path).expect("it is made");
         assert_eq!(mode(), 0o600);
         fs::set_permissions(&path, Permissions::from_mode(0o640)).expect("it is ours");
-        fs::write(&path, "old").expect("it is written");
-        create(&path).expect("it is emptied");
-        assert_eq!((mode(), fs::read(&path).expect("it is read")), (0o640, Vec::new()));
+        options().open(&path).expect("it is opened");
+        assert_eq!(mode(), 0o640);
     }
 }

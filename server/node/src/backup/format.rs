@@ -6,6 +6,7 @@
 //! The head, each key and each request is one record: its length in four bytes, then its fields in postcard.
 //! A backup has nothing about the members of its cluster, and no ETags of keys: a recovery takes over neither.
 
+use std::io::{self, BufRead};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -63,6 +64,25 @@ pub enum BadBackup {
 /// Whether these bytes begin as a backup of any version does.
 pub fn is_backup(bytes: &[u8]) -> bool {
     bytes.starts_with(MAGIC)
+}
+
+/// Reads a backup to its end, and returns its head if it is whole.
+///
+/// # Errors
+/// The outer error says that it cannot be read, and the inner one what is wrong with it.
+pub fn check(mut backup: impl BufRead) -> io::Result<Result<BackupHead, BadBackup>> {
+    let mut decoder = Decoder::default();
+    loop {
+        let piece = backup.fill_buf()?;
+        if piece.is_empty() {
+            return Ok(decoder.finish());
+        }
+        if let Err(bad) = decoder.push(piece, |_| true) {
+            return Ok(Err(bad));
+        }
+        let length = piece.len();
+        backup.consume(length);
+    }
 }
 
 #[derive(Debug)]

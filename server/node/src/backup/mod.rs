@@ -9,7 +9,7 @@ mod format;
 mod recovery;
 mod survivor;
 
-pub use format::{BackupHead, BadBackup, is_backup};
+pub use format::{BackupHead, BadBackup, check, is_backup};
 pub(crate) use format::{Decoder, Encoder};
 pub use recovery::{Recovery, RecoveryError};
 pub use survivor::{Survivor, SurvivorRole, UncertainWrite};

@@ -17,6 +17,7 @@ use report::{SearchReport, Smallest};
 use search::{FailedRun, Search};
 
 use crate::commands::rules;
+use crate::output::file::{Content, OutputFile};
 use crate::output::text::{Style, harmless};
 use crate::output::{pipe, progress};
 use crate::{FAILED, OutputFormat, input, parallel};
@@ -107,6 +108,9 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         Some(name) => scenarios(name)?,
         None => Vec::new(),
     };
+    let inputs: Vec<PathBuf> = scenarios.iter().filter_map(|(name, _)| input::file_of(name)).collect();
+    let output =
+        args.output.as_ref().map(|file| OutputFile::open(file, Content::Report, &inputs)).transpose()?;
     let search = Search { scenarios, seeds: args.seeds.clone(), without: args.without.clone() };
     let started_at = Instant::now();
     let bar = progress::of_runs(search.runs());
@@ -115,7 +119,11 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let elapsed = started_at.elapsed();
 
     let smallest = match &outcome.failure {
-        Some(failure) if args.minimize => Some(smallest(args, failure)?),
+        Some(failure) if args.minimize => {
+            let minimized = smallest(failure);
+            let file = save(&minimized.scenario, output, &inputs);
+            Some(Smallest { minimized, file })
+        }
         _ => None,
     };
     let report = SearchReport { args, search: &search, outcome: &outcome, smallest, jobs, elapsed };
@@ -123,11 +131,16 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         OutputFormat::Json => report.as_json(),
         OutputFormat::Text => report.as_text(Style::of_stdout()),
     })?;
+    if let Some(Smallest { file: Err(error), .. }) = report.smallest {
+        return Err(
+            error.context("the smallest scenario is not saved, so repeat the seed with another --output")
+        );
+    }
     Ok(if report.ok() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
 
-/// Looks for the smallest scenario that still fails, and writes it to a file.
-fn smallest(args: &Args, failure: &FailedRun) -> anyhow::Result<Smallest> {
+/// Looks for the smallest scenario that still fails.
+fn smallest(failure: &FailedRun) -> Minimized {
     let waiting = progress::of_waiting("looking for the smallest scenario that still fails");
     if failure.finding.wrong == Wrong::Panic {
         // The message of the failed assertion has been printed already. Each smaller scenario would print it again.
@@ -136,24 +149,23 @@ fn smallest(args: &Args, failure: &FailedRun) -> anyhow::Result<Smallest> {
     let minimized = minimize(&failure.scenario, &failure.finding, MINIMIZE_RUNS_MAX);
     let _ = std::panic::take_hook();
     waiting.finish_and_clear();
-    let file = match &args.output {
-        Some(path) => path.clone(),
-        None => PathBuf::from(format!("failing-seed-{}.json", failure.seed)),
-    };
     let Minimized { mut scenario, finding, runs } = minimized;
     scenario.about =
         format!("The smallest scenario found that still fails as \"{}\" does: {finding}", scenario.name);
     scenario.name = format!("{} in seed {}", finding.wrong.name(), failure.seed);
-    std::fs::write(&file, scenario.to_file())
-        .with_context(|| format!("cannot write the scenario to {}", file.display()))?;
-    Ok(Smallest {
-        file,
-        seed: scenario.setup.seed,
-        nodes: scenario.setup.nodes,
-        steps: scenario.steps.len(),
-        finding,
-        runs,
-    })
+    Minimized { scenario, finding, runs }
+}
+
+/// Writes the scenario to `output`, or else to a file that is named after its seed. Returns the name of the file.
+fn save(scenario: &Scenario, output: Option<OutputFile>, inputs: &[PathBuf]) -> anyhow::Result<PathBuf> {
+    let default_name = format!("failing-seed-{}.json", scenario.setup.seed);
+    let output = match output {
+        Some(output) => output,
+        None => OutputFile::open(Path::new(&default_name), Content::Report, inputs)?,
+    };
+    let name = output.name().to_owned();
+    output.save(&scenario.to_file())?;
+    Ok(name)
 }
 
 /// Reads the scenario `name`, or all scenarios in the folder `name`. Each comes with its name for the command line.

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use mini_raft_cli::shell::shell_word;
-use mini_raft_core::swarm::{Finding, Wrong};
+use mini_raft_core::swarm::{Finding, Minimized, Wrong};
 use serde_json::{Value, json};
 
 use super::Args;
@@ -21,14 +21,11 @@ pub(super) struct SearchReport<'a> {
     pub(super) elapsed: Duration,
 }
 
-/// The smallest scenario that still fails, and the file that it was written to.
+/// The smallest scenario that still fails.
 pub(super) struct Smallest {
-    pub(super) file: PathBuf,
-    pub(super) seed: u64,
-    pub(super) steps: usize,
-    pub(super) nodes: u32,
-    pub(super) finding: Finding,
-    pub(super) runs: u64,
+    pub(super) minimized: Minimized,
+    /// The file that it was written to, or why there is none.
+    pub(super) file: anyhow::Result<PathBuf>,
 }
 
 impl SearchReport<'_> {
@@ -83,16 +80,7 @@ impl SearchReport<'_> {
             "at_ms": failure.finding.at.as_millis_f64(),
             "detail": failure.finding.detail,
             "replay": self.replay(failure),
-            "minimized": self.smallest.as_ref().map(|smallest| json!({
-                "file": smallest.file.display().to_string(),
-                "nodes": smallest.nodes,
-                "steps": smallest.steps,
-                "runs": smallest.runs,
-                "property": smallest.finding.wrong.name(),
-                "at_ms": smallest.finding.at.as_millis_f64(),
-                "detail": smallest.finding.detail,
-                "replay": smallest.replay(),
-            })),
+            "minimized": self.smallest.as_ref().map(Smallest::as_json),
         })
     }
 
@@ -157,13 +145,14 @@ impl SearchReport<'_> {
             ));
         }
         if let Some(smallest) = &self.smallest {
+            let Minimized { scenario, finding, runs } = &smallest.minimized;
             text.push_str(&format!(
                 "the smallest scenario that still fails has {} servers and {} steps, found after {} runs: {}\n  {}\n",
-                smallest.nodes,
-                smallest.steps,
-                thousands(smallest.runs),
-                harmless(&smallest.finding.to_string()),
-                smallest.replay(),
+                scenario.setup.nodes,
+                scenario.steps.len(),
+                thousands(*runs),
+                harmless(&finding.to_string()),
+                smallest.replay().unwrap_or_else(|| harmless(&scenario.to_json())),
             ));
         }
         text
@@ -192,16 +181,29 @@ impl SearchReport<'_> {
 }
 
 impl Smallest {
+    fn as_json(&self) -> Value {
+        let Minimized { scenario, finding, runs } = &self.minimized;
+        json!({
+            "file": self.file.as_ref().ok().map(|file| file.display().to_string()),
+            "nodes": scenario.setup.nodes,
+            "steps": scenario.steps.len(),
+            "runs": runs,
+            "property": finding.wrong.name(),
+            "at_ms": finding.at.as_millis_f64(),
+            "detail": finding.detail,
+            "replay": self.replay(),
+        })
+    }
+
     /// The command that shows the failure. `mini-raft sim` reports broken properties, but an endless run or a failed
-    /// assertion breaks none. So `mini-raft check` repeats such a run.
-    fn replay(&self) -> String {
-        let file = shell_word(&self.file);
-        match self.finding.wrong {
-            Wrong::Endless | Wrong::Panic => {
-                format!("mini-raft check {file} --seeds {}..{}", self.seed, self.seed + 1)
-            }
+    /// assertion breaks none. So `mini-raft check` repeats such a run. `None` without a file.
+    fn replay(&self) -> Option<String> {
+        let file = shell_word(self.file.as_ref().ok()?);
+        let seed = self.minimized.scenario.setup.seed;
+        Some(match self.minimized.finding.wrong {
+            Wrong::Endless | Wrong::Panic => format!("mini-raft check {file} --seeds {seed}..{}", seed + 1),
             _ => format!("mini-raft sim {file}"),
-        }
+        })
     }
 }
 

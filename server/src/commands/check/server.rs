@@ -10,7 +10,6 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use mini_raft_core::rng::Rng;
-use mini_raft_harness::cluster::private;
 use mini_raft_harness::simulation::event_log::EventLog;
 use mini_raft_harness::simulation::plan::SimulationPlan;
 use mini_raft_harness::simulation::run::{self, RunReport, play, smallest};
@@ -19,6 +18,7 @@ use serde_json::json;
 
 use super::report::{as_rows, columns};
 use crate::interrupt::{self, INTERRUPTED};
+use crate::output::file::{Content, OutputFile};
 use crate::output::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
 use crate::output::{pipe, progress};
 use crate::{FAILED, OutputFormat, parallel};
@@ -92,10 +92,7 @@ pub(super) fn run(
     format: OutputFormat,
 ) -> anyhow::Result<ExitCode> {
     let stop = interrupt::flag()?;
-    if let Some(path) = record {
-        // An error should show at once, but the file keeps its content until there is a new recording.
-        private::options().open(path).with_context(|| cannot_write(path))?;
-    }
+    let output = record.map(|path| OutputFile::open(path, Content::Recording, &[])).transpose()?;
     let began = Instant::now();
     let sum = search(seeds, jobs, &stop)?;
     let elapsed = began.elapsed();
@@ -113,8 +110,8 @@ pub(super) fn run(
         OutputFormat::Json => as_json(&sum, reduced.as_ref(), &played, jobs, elapsed),
         OutputFormat::Text => as_text(&sum, reduced.as_ref(), jobs, elapsed, Style::of_stdout()),
     })?;
-    if let Some(path) = record {
-        write_recording(reduced.as_ref().map_or(&first, |reduced| &reduced.plan), failed.is_some(), path)?;
+    if let Some(output) = output {
+        write_recording(reduced.as_ref().map_or(&first, |reduced| &reduced.plan), failed.is_some(), output)?;
     }
     if played.end < seeds.end {
         pipe::to_stderr(&format!("interrupted: go on with --seeds {}..{}\n", played.end, seeds.end))?;
@@ -167,22 +164,17 @@ fn problems_of(plan: &SimulationPlan) -> Vec<String> {
 }
 
 /// Plays this run once more, which `fails` or not, and writes what its nodes report.
-fn write_recording(plan: &SimulationPlan, fails: bool, path: &Path) -> anyhow::Result<()> {
+fn write_recording(plan: &SimulationPlan, fails: bool, mut output: OutputFile) -> anyhow::Result<()> {
     let (report, gathering) = run::record(plan)?;
     anyhow::ensure!(
         report.problems.is_empty() != fails,
         "a recorded run must be the same as without a recorder, but this one is not"
     );
-    private::create(path)
-        .and_then(|file| recording::write(gathering, BufWriter::new(file)))
-        .with_context(|| cannot_write(path))?;
-    let name = harmless(&path.display().to_string());
+    recording::write(gathering, BufWriter::new(&mut output)).with_context(|| output.cannot_write())?;
+    let name = harmless(&output.name().display().to_string());
+    output.finish()?;
     let hint = format!("seed {} is recorded in {name}: drop it on the page of `mini-raft lab`\n", plan.seed);
     Ok(pipe::to_stderr(&hint)?)
-}
-
-fn cannot_write(path: &Path) -> String {
-    format!("cannot write to {}", harmless(&path.display().to_string()))
 }
 
 fn replay(seed: u64) -> String {

@@ -8,6 +8,8 @@ mod cli;
 mod cluster;
 mod kv;
 #[cfg(unix)]
+mod output_files;
+#[cfg(unix)]
 mod proxy;
 #[cfg(unix)]
 mod quickstart;

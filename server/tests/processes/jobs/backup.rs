@@ -10,7 +10,7 @@ use rustix::process::Signal;
 use super::site::MACHINES;
 use super::{Site, manual};
 use crate::fake_nodes::{Act, fake, ok, problem};
-use crate::fixture::{BlockOn, Launch, mini_raft, stderr, until};
+use crate::fixture::{BlockOn, Launch, TestCluster, code, mini_raft, stderr, stdout, until};
 
 #[test]
 fn a_backup_is_private_needs_the_token_and_replaces_the_old_one_only_when_whole() {
@@ -36,7 +36,7 @@ fn a_backup_is_private_needs_the_token_and_replaces_the_old_one_only_when_whole(
         assert!(output.status.code() == Some(2) && stderr(&output).contains(reason), "{command}: {output:?}");
         assert_eq!(fs::read(&file).expect("a file"), old, "{command}");
     }
-    assert!(!site.done(here, "ls -A").contains(".mini-raft-backup"), "no draft stays");
+    assert!(!site.done(here, "ls -A").contains(".mini-raft-draft"), "no draft stays");
 
     // Every node answers: a follower passes the leader's stream on.
     symlink(&file, site.path(here, "link")).expect("a link");
@@ -48,6 +48,51 @@ fn a_backup_is_private_needs_the_token_and_replaces_the_old_one_only_when_whole(
     }
     site.done(here, "mini-raft backup link");
     assert!(fs::read(&file).expect("a file").len() > 100_000 && site.path(here, "link").is_symlink());
+}
+
+#[test]
+fn a_backup_that_is_ahead_of_the_cluster_or_damaged_is_kept() {
+    let test = TestCluster::start(1, &[]);
+    let read = |name| fs::read(test.path(name)).expect("a file");
+    test.done(&["backup", "kv"]);
+    test.put_many("key", 5);
+    test.done(&["backup", "kv"]);
+    let good = read("kv");
+
+    test.kill("node-0");
+    test.wipe("node-0");
+    test.spawn("node-0");
+    test.leader();
+    let output = test.run(&["backup", "kv", "--url", test.url("node-0").as_str()]);
+    assert!(code(&output) == 0 && stderr(&output).contains("kept as kv.kept-1: it has 5 keys"), "{output:?}");
+    assert_eq!(test.json(&["inspect", "kv"])["keys"], 0);
+
+    test.done(&["backup", "kv"]);
+    fs::write(test.path("kv"), &good[..40]).expect("a file");
+    test.done(&["backup", "kv"]);
+    assert_eq!(read("kv.kept-1"), good);
+    assert_eq!(read("kv.kept-2"), good[..40]);
+}
+
+#[test]
+fn inspect_describes_a_whole_backup_and_fails_for_any_other_file() {
+    let test = TestCluster::start(1, &[]);
+    test.put("city", "Oslo");
+    let saved = test.json(&["backup", "kv"]);
+    let found = test.json(&["inspect", "kv"]);
+    for field in ["cluster", "index", "keys"] {
+        assert_eq!(found[field], saved[field], "{field}");
+    }
+    assert!(test.done(&["inspect", "kv"]).contains(&test.name()));
+
+    let good = fs::read(test.path("kv")).expect("a file");
+    let mut changed = good.clone();
+    changed[good.len() / 2] ^= 1;
+    for (bytes, expected) in [(&changed[..], 1), (&good[..good.len() - 1], 1), (b"", 1), (b"{}", 2)] {
+        fs::write(test.path("bad"), bytes).expect("a file");
+        let output = test.run(&["inspect", "bad"]);
+        assert!(code(&output) == expected && !stdout(&output).contains("whole"), "{output:?}");
+    }
 }
 
 /// Runs `mini-raft backup` against a leader that answers so, and checks that only the earlier backup is left. If the
