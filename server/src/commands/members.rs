@@ -150,7 +150,15 @@ pub(crate) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
 async fn current_members(target: &ClusterTarget) -> anyhow::Result<(Vec<String>, Vec<String>)> {
     let view = target.view(&target.http()?).await?;
     match view.best_informed() {
-        Some(status) => Ok((status.voters.clone(), status.learners.clone())),
+        Some(status) => {
+            if !status.is_leader() {
+                let node = harmless(&status.id);
+                pipe::to_stderr(&format!(
+                    "warning: no leader answers, so this list is from {node}, and may be old\n"
+                ))?;
+            }
+            Ok((status.voters.clone(), status.learners.clone()))
+        }
         None => {
             let start = target.dir_argument().map(|dir| format!(": `mini-raft start{dir}` starts it"));
             let why = format!("no node of the {} answers{}", target.name(), start.unwrap_or_default());

@@ -26,7 +26,7 @@ pub struct Survivor {
     pub certain_index: u64,
     /// The changes of keys after that entry, in the order of the log.
     pub uncertain: Vec<UncertainWrite>,
-    /// Torn records and damage that the recovery has passed over, and a contradiction, as sentences.
+    /// Torn records and damage that the recovery has passed over, a contradiction and a removal, as sentences.
     pub notes: Vec<String>,
 }
 
@@ -55,7 +55,7 @@ pub struct UncertainWrite {
 
 /// Applies the whole log of a data directory, and returns the result as a backup.
 pub(super) fn read(files: &dyn Files) -> Result<(Encoder, Survivor), RecoveryError> {
-    let storage::Remains { owner, persistent, first_voters, committed, notes } =
+    let storage::Remains { owner, persistent, first_voters, committed, mut notes } =
         storage::read_remains(files)?;
     let (mut store, mut last, mut configuration) = match persistent.snapshot {
         Some(snapshot) => {
@@ -90,6 +90,10 @@ pub(super) fn read(files: &dyn Files) -> Result<(Encoder, Survivor), RecoveryErr
         None if configuration.is_voter(owner.node) => SurvivorRole::Voter,
         None => SurvivorRole::NonVoter,
     };
+    // The log of a removed node may end with the joint configuration, in which it still votes.
+    if role == SurvivorRole::Voter && !configuration.voters().contains(&owner.node) {
+        notes.push(format!("{} was being removed from the voters, so it may lack many writes", owner.node));
+    }
     let certain_index = certain_index.min(last.index.0);
     let survivor = Survivor { node: owner.node, role, last, certain_index, uncertain, notes };
     Ok((Encoder::new(&owner.cluster, last.index.0, store), survivor))

@@ -24,8 +24,9 @@ const PAGE_ITEMS_MAX: u64 = 1_000;
 /// The command reads more than 1,000 keys in several steps. If others write meanwhile, the list may contain some of
 /// their writes and miss earlier ones.
 ///
-/// With --consistency stale, the command fails if the node has applied nothing. It warns if the node has no leader, or
-/// has not caught up since its start.
+/// With --consistency stale, the command prefers a member that has a leader, unless --url names only one node. It fails
+/// if the node has applied nothing. It warns if the node has been removed, has no leader, or has not caught up since its
+/// start.
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
 Examples:
@@ -74,6 +75,9 @@ async fn read(
     limit: u64,
     consistency: RequestedConsistency,
 ) -> anyhow::Result<Vec<KeyItem>> {
+    if consistency == RequestedConsistency::Stale {
+        stale::prefer_member(client).await?;
+    }
     let mut items: Vec<KeyItem> = Vec::new();
     let mut cursor = None;
     // Different nodes may serve the pages. The one that is furthest behind matters.

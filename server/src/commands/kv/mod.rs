@@ -55,6 +55,9 @@ pub(crate) struct SetArgs {
 /// Read a key, and print its value as it is.
 ///
 /// On a terminal, characters that could control it are shown as \u{..}. A pipe or a file gets the value byte for byte.
+///
+/// With --consistency stale, the command prefers a member that has a leader, unless --url names only one node. It warns
+/// if the node that answers has been removed, has no leader, or has not caught up since its start.
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
 Examples:
@@ -138,11 +141,10 @@ pub(crate) fn set(args: &SetArgs) -> anyhow::Result<ExitCode> {
 pub(crate) fn get(args: &GetArgs) -> anyhow::Result<ExitCode> {
     let mut client = args.asked.client()?;
     let found = runtime::block_on(async {
-        let found = client.get(&args.key, args.consistency.into()).await?;
-        if found.is_none() && args.consistency == ConsistencyArg::Stale {
-            stale::check_miss(&mut client).await?;
+        match args.consistency {
+            ConsistencyArg::Stale => stale::get(&mut client, &args.key).await,
+            consistency => Ok(client.get(&args.key, consistency.into()).await?),
         }
-        Ok(found)
     })?;
     let Some(found) = found else {
         return no_such_key(args.format, &args.key);

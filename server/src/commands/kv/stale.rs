@@ -1,10 +1,67 @@
-//! Says what a stale read lacks, so that nobody takes the answer of an emptied or restarted node for all keys.
+//! Chooses the node for a stale read, and says what the answer lacks, so that nobody takes the keys of a removed, emptied
+//! or restarted node for those of the cluster.
 
-use mini_raft_node::client::kv::Served;
+use futures_util::future::join_all;
+use mini_raft_node::client::kv::{FetchedValue, RequestedConsistency, Served};
+use mini_raft_node::client::view::status_of;
 use mini_raft_node::client::{CallFailure, ClusterClient, NodeStatus};
 
 use crate::output::pipe;
 use crate::output::text::harmless;
+use crate::target::STATUS_MAX;
+
+const OUTSIDE: &str = "it has been removed from the cluster, or is not added yet";
+
+pub(super) async fn get(client: &mut ClusterClient, key: &str) -> anyhow::Result<Option<FetchedValue>> {
+    prefer_member(client).await?;
+    let found = client.get(key, RequestedConsistency::Stale).await?;
+    match &found {
+        Some(found) => check(client, &found.served).await?,
+        None => check_miss(client).await?,
+    }
+    Ok(found)
+}
+
+/// Turns the client to the best of its nodes, unless the first one that answers is a ready member.
+///
+/// # Errors
+/// If no node answers.
+pub(super) async fn prefer_member(client: &mut ClusterClient) -> Result<(), CallFailure> {
+    // A user who names one node wants the keys of that node.
+    if client.nodes().len() == 1 {
+        return Ok(());
+    }
+    let mut best = match client.status().await {
+        Ok(first) if is_outside(&first) || !first.ready => first,
+        Err(failure @ CallFailure::Unavailable(_)) => return Err(failure),
+        // After any other error, the read may still work, or else it reports the cause.
+        _ => return Ok(()),
+    };
+    let urls = client.nodes().to_vec();
+    let within = STATUS_MAX.min(client.timeout());
+    let answers = join_all(urls.iter().map(|url| status_of(client.http(), url, within))).await;
+    for (url, answer) in urls.iter().zip(answers) {
+        if let Ok(status) = answer
+            && status.cluster == best.cluster
+            && rank(&status) > rank(&best)
+        {
+            client.prefer(url);
+            best = status;
+        }
+    }
+    Ok(())
+}
+
+/// A node of higher rank is likely to have newer keys.
+fn rank(status: &NodeStatus) -> (bool, u64) {
+    (status.ready && !is_outside(status), status.last_applied)
+}
+
+/// Whether the node knows the members, and is not among them. An outgoing voter does not count as a member, because a
+/// removed node may never hear that its removal is complete.
+fn is_outside(status: &NodeStatus) -> bool {
+    !status.voters.is_empty() && !status.voters.contains(&status.id) && !status.learners.contains(&status.id)
+}
 
 /// Asks the node that served a stale read for its status, and warns if the answer lacks more than the latest writes.
 ///
@@ -21,7 +78,7 @@ pub(super) async fn check(client: &mut ClusterClient, served: &Served) -> anyhow
 ///
 /// # Errors
 /// Also if the key may be in entries that the node cannot apply. It may have served that key before a crash.
-pub(super) async fn check_miss(client: &mut ClusterClient) -> anyhow::Result<()> {
+async fn check_miss(client: &mut ClusterClient) -> anyhow::Result<()> {
     let status = client.status().await.ok();
     if let Some(status) = &status
         && status.leader.is_none()
@@ -61,6 +118,9 @@ fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<
     let (Some(applied), Some(status)) = (applied, status) else {
         return Ok(Some(format!("keys may be missing or old: {node} did not report its status")));
     };
+    if is_outside(status) {
+        return Ok(Some(format!("keys may be missing or old on {node}: {OUTSIDE}")));
+    }
     if status.ready {
         return Ok(None);
     }
@@ -77,6 +137,9 @@ fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<
 }
 
 fn unapplied(applied: u64, status: &NodeStatus) -> String {
+    if is_outside(status) {
+        return OUTSIDE.to_owned();
+    }
     let next = if status.leader.is_some() || status.loading.is_some() {
         "Try again when it has caught up"
     } else {

@@ -16,6 +16,8 @@ mod quickstart;
 #[cfg(unix)]
 mod record;
 #[cfg(unix)]
+mod removed_node;
+#[cfg(unix)]
 mod restore;
 #[cfg(unix)]
 mod stable_interface;
