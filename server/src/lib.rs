@@ -10,6 +10,7 @@ mod input;
 mod output;
 mod page;
 mod parallel;
+mod random_run;
 mod target;
 
 use std::process::ExitCode;

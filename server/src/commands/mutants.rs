@@ -5,13 +5,14 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use mini_raft_core::raft::{Breaks, Rule};
-use mini_raft_core::swarm::{Finding, draw_without, minimize, unmask};
+use mini_raft_core::scenario::Scenario;
+use mini_raft_core::swarm::{Exercise, Finding, Wrong, draw_without, examine, minimize};
 use serde_json::{Value, json};
 
 use crate::commands::rules;
 use crate::output::file::{Content, OutputFile};
 use crate::output::{pipe, progress};
-use crate::{FAILED, OutputFormat, parallel};
+use crate::{FAILED, OutputFormat, parallel, random_run};
 
 /// Maximum number of runs for finding the smallest scenario of one rule.
 const MINIMIZE_RUNS_MAX: u64 = 1_500;
@@ -116,8 +117,9 @@ fn find_all(
 /// Finds the first seed that fails without this rule, and the size of the smallest scenario that still fails.
 fn find(rule: Rule, seeds: u64) -> Option<CaughtMutant> {
     for seed in 0..seeds {
-        if let Some(finding) = unmask(rule, seed) {
-            let smallest = minimize(&draw_without(rule, seed), &finding, MINIMIZE_RUNS_MAX).scenario;
+        let scenario = scenario_without(rule, seed);
+        if let Some(finding) = failure_for_lack_of(rule, &scenario) {
+            let smallest = minimize(&scenario, &finding, MINIMIZE_RUNS_MAX).scenario;
             return Some(CaughtMutant {
                 seed,
                 finding,
@@ -127,6 +129,20 @@ fn find(rule: Rule, seeds: u64) -> Option<CaughtMutant> {
         }
     }
     None
+}
+
+fn scenario_without(rule: Rule, seed: u64) -> Scenario {
+    Scenario { setup: draw_without(rule, seed).setup, ..random_run::scenario(seed) }
+}
+
+/// Runs the scenario. Returns its finding if that is of the kind that the rule prevents, or a failed assertion.
+fn failure_for_lack_of(rule: Rule, scenario: &Scenario) -> Option<Finding> {
+    let finding = examine(scenario, &mut Exercise::default())?;
+    let counts = match rule.breaks() {
+        Breaks::Safety | Breaks::Client => matches!(finding.wrong, Wrong::Broken(_) | Wrong::Panic),
+        Breaks::Liveness | Breaks::Pace => matches!(finding.wrong, Wrong::Stuck | Wrong::Panic),
+    };
+    counts.then_some(finding)
 }
 
 fn as_json(rules: &[Rule], found: &[Option<CaughtMutant>]) -> String {
@@ -171,3 +187,6 @@ fn as_markdown(rules: &[Rule], found: &[Option<CaughtMutant>], seeds: u64) -> St
     }
     text
 }
+
+#[cfg(test)]
+mod tests;

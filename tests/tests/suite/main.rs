@@ -12,7 +12,6 @@ mod hostile;
 mod invariants;
 mod linearizability;
 mod manual;
-mod mutants;
 mod properties;
 mod protocol;
 mod questions;

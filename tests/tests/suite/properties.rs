@@ -1,6 +1,6 @@
 //! The properties of Raft hold whatever fails, and a cluster works again once all faults have ended.
 //!
-//! Each seed creates a scenario, as `mini-raft check --random` does, with random servers, timeouts, disks, clients and
+//! Each seed creates a scenario with random servers, timeouts, disks, clients and
 //! kinds of faults. All checks watch the run. After some seconds, the faults end, and within a time limit there must be
 //! a leader and a new commit. The test also counts the faults of all seeds, to ensure that they really happened.
 

@@ -6,9 +6,9 @@ use std::sync::mpsc::Receiver;
 
 use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Scenario;
-use mini_raft_core::swarm::{Exercise, Finding, draw, examine};
+use mini_raft_core::swarm::{Exercise, Finding, examine};
 
-use crate::parallel;
+use crate::{parallel, random_run};
 
 pub(super) struct Search {
     /// The scenarios with their names. If there are none, a random scenario is drawn from each seed.
@@ -36,7 +36,7 @@ impl Search {
         let scenario_index = (run % count) as usize;
         let (scenario_index, mut scenario) = match self.scenarios.get(scenario_index) {
             Some((_, scenario)) => (Some(scenario_index), scenario.clone()),
-            None => (None, draw(seed)),
+            None => (None, random_run::scenario(seed)),
         };
         scenario.setup.seed = seed;
         let more = self.without.iter().filter(|rule| !scenario.setup.without.contains(rule));

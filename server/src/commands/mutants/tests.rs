@@ -5,10 +5,10 @@
 //! without any hint where to search. These tests run each seed again: without the rule, the run fails as before, and
 //! with all rules, nothing is wrong.
 
-use mini_raft_core::raft::{Breaks, Rule};
-use mini_raft_core::swarm::{Exercise, draw, examine, unmask};
 use mini_raft_tests::mutants::{Row, rows};
 use mini_raft_tests::search::filter_map;
+
+use super::*;
 
 /// The maximum number of seeds that the search may need.
 const SEEDS_MAX: u64 = 3_000;
@@ -27,7 +27,8 @@ fn every_rule_left_out_is_found_where_the_table_says() {
     let wrong = filter_map(&rows(), |Row { rule, seed, wrong, .. }| {
         let seed = seed.filter(|seed| *seed < SEEDS_MAX);
         let Some(seed) = seed else { return Some(format!("{rule} is not found in {SEEDS_MAX} runs")) };
-        let finding = unmask(rule.parse().expect("a rule"), seed);
+        let rule: Rule = rule.parse().expect("a rule");
+        let finding = failure_for_lack_of(rule, &scenario_without(rule, seed));
         let found = finding.map_or("nothing", |finding| finding.wrong.name());
         (found != wrong).then(|| format!("without {rule}, seed {seed} shows {found}, not {wrong}"))
     });
@@ -36,7 +37,8 @@ fn every_rule_left_out_is_found_where_the_table_says() {
 
 #[test]
 fn the_same_seeds_pass_with_all_rules() {
-    let found =
-        filter_map(&rows(), |row| Some((row.seed, examine(&draw(row.seed?), &mut Exercise::default())?)));
+    let found = filter_map(&rows(), |row| {
+        Some((row.seed, examine(&random_run::scenario(row.seed?), &mut Exercise::default())?))
+    });
     assert_eq!(found, []);
 }
