@@ -39,6 +39,14 @@ for (const view of ["play", "laboratory"]) {
     await page.getByRole("gridcell", { name: /^entries 1 to \d+ of node-0, folded/ }).waitFor();
     const entries = await log(page, "node-0");
     assert.equal(entries.length, 40);
+    const covered = await page.locator("[data-log]").evaluateAll((cells) => {
+      const isCovered = (cell) => {
+        const { x, y, width, height } = cell.getBoundingClientRect();
+        return !cell.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+      };
+      return cells.filter(isCovered).map((cell) => cell.dataset.log);
+    });
+    assert.deepEqual(covered, []);
     const { index, text } = entries.slice(5).find((entry) => / = \S+$/.test(entry.text));
     const entry = page.locator(`[data-log="node-0:${index}"]`);
     const words = await entry.innerText();

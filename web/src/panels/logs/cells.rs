@@ -82,8 +82,8 @@ fn Fold(
         fold_view(&row.read(), &cells, column.get(), &shared.names.read(), shared.parts.get())
             .unwrap_or_default()
     });
-    let upper = Memo::new(move |_| fold.read().upper.clone());
-    let lower = Memo::new(move |_| fold.read().lower.clone());
+    let upper = Memo::new(move |_| unspoken(&fold.read().upper));
+    let lower = Memo::new(move |_| unspoken(&fold.read().lower));
     let sentence = move || fold.read().sentence.clone();
     let recent = Memo::new(move |_| column.get().first.max(first_recent.get())..=column.get().last);
     // After a jump in time, other entries reuse the elements: changing one is faster than building one.
@@ -109,17 +109,22 @@ fn Fold(
             data-hue=move || hue(lower.read().term)
             role="gridcell"
             aria-expanded="false"
-            aria-label=sentence
             title=sentence
             on:click=open
         >
             <Entry view=upper/>
             <Entry view=lower/>
+            <span class="for-screen-readers" role="img" aria-label=sentence></span>
             <span class="slices" class:after-older=move || { column.get().first < first_recent.get() } aria-hidden="true">
                 <For each=slots key=|slot| *slot children=slice/>
             </span>
         </span>
     }
+}
+
+/// The sentence of a fold says what its halves show.
+fn unspoken(half: &EntryView) -> EntryView {
+    EntryView { hooks: vec![("aria-hidden", Some("true".to_owned()))], ..half.clone() }
 }
 
 fn cell_at(cells: &[LogCellView], index: u64) -> Option<LogCellView> {
