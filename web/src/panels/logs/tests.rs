@@ -127,7 +127,7 @@ async fn cells_that_come_into_view_are_in_order_and_show_no_stale_content() {
             assert!(!cell.has_attribute("data-safe"), "nobody asked");
         }
     }
-    view.update(|view| view.rows[0].cells.clear());
+    view.update(|view| view.rows[0] = LogRow::default());
     settled().await;
     assert_eq!(mounted.count("[data-log^='node-0:']"), 0);
 }
