@@ -68,15 +68,6 @@ pub(super) struct ProcessProgress {
     pub(super) applied: u64,
     /// The last entry that it takes for older than itself.
     pub(super) backlog_end: u64,
-    /// The last entry that it may have missed while it had lost its leader.
-    missed_end: u64,
-}
-
-impl ProcessProgress {
-    /// The last entry that it may keep from a watcher of new changes.
-    pub(super) fn skippable_end(&self) -> u64 {
-        self.backlog_end.max(self.missed_end)
-    }
 }
 
 /// An entry of the committed log.
@@ -167,7 +158,7 @@ impl Reference {
                 *newest = index.0.max(*newest);
                 index.0
             }
-            StoreStep::Backlog(_) | StoreStep::Missed(_) => return,
+            StoreStep::Backlog(_) => return,
         };
         let problem = match (step, self.log.get(&index)) {
             (StoreStep::Applied(entry), None) if index == self.last_index() + 1 => {
@@ -206,7 +197,6 @@ impl Reference {
                 }
                 process.backlog_end = end.0;
             }
-            StoreStep::Missed(end) => process.missed_end = process.missed_end.max(end.0),
             StoreStep::Backlog(_) | StoreStep::Restored(_) => {}
         }
     }
@@ -288,8 +278,8 @@ impl Reference {
 
     /// The last entry that this node may keep from a watcher of new changes. It is committed, but slow stores may not
     /// have applied it yet.
-    pub(super) fn skippable_end(&self, node: MachineId) -> u64 {
-        self.processes(node).iter().map(ProcessProgress::skippable_end).max().unwrap_or(0)
+    pub(super) fn backlog_end(&self, node: MachineId) -> u64 {
+        self.processes(node).iter().map(|process| process.backlog_end).max().unwrap_or(0)
     }
 
     /// Notes that a client sends this write once more.

@@ -211,14 +211,14 @@ impl Position {
         };
         let next = self.next_change(reference);
         let data: Value = serde_json::from_str(field(event, "data:").unwrap_or("null"))?;
-        let skippable_end = match stream.source {
-            Some(source) => reference.processes(stream.node)[source.number].skippable_end(),
-            None => reference.skippable_end(stream.node),
+        let backlog_end = match stream.source {
+            Some(source) => reference.processes(stream.node)[source.number].backlog_end,
+            None => reference.backlog_end(stream.node),
         };
-        let committed = reference.last_index().max(skippable_end);
+        let committed = reference.last_index().max(backlog_end);
         match (field(event, "event:"), self.after) {
             (Some("lagged"), _) if stream.is_foreign => {}
-            (Some("lagged"), Some(after)) if stream.wants_only_new && after < id && id <= skippable_end => {}
+            (Some("lagged"), Some(after)) if stream.wants_only_new && after < id && id <= backlog_end => {}
             (Some("lagged"), Some(after)) => {
                 ensure!(reference.may_lack_changes_after(stream.node, after), "it lags without a reason");
                 ensure!(after < id && id <= committed, "it lags, and goes on after index {id}");
@@ -234,7 +234,6 @@ impl Position {
                 if stream.wants_only_new
                     && let Some(source) = stream.source
                 {
-                    let backlog_end = reference.processes(stream.node)[source.number].backlog_end;
                     ensure!(id > source.applied.max(backlog_end), "it shows {change} as new");
                 }
             }

@@ -90,7 +90,7 @@ fn events(
     let parts = stream::unfold(Some((app, watcher, permit)), move |following| async move {
         let (app, mut watcher, permit) = following?;
         let part = match timeout(sse::POSITION_INTERVAL, watcher.next()).await {
-            // The node catches up, and cannot tell whether these changes are older than the watch.
+            // The node catches up after its start, and cannot tell whether these changes are older than the watch.
             Ok(Ok(changes)) if wanted == Wanted::OnlyNew && changes[0].index < watcher.after_backlog() => {
                 let next = watcher.after_backlog();
                 watcher.resume_from(next);

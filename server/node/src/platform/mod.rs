@@ -57,8 +57,6 @@ pub enum StoreStep<'a> {
     Restored(Index),
     /// It has learnt that the entries up to this one are committed, and may be older than its process.
     Backlog(Index),
-    /// The same for entries that may have been committed while the node had lost its leader.
-    Missed(Index),
 }
 
 thread_local! {

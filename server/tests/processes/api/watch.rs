@@ -4,7 +4,7 @@ use mini_raft_node::client::ApiRequest;
 use serde_json::{Value, json};
 
 use super::event_stream::{Heard, Listener};
-use crate::fixture::{STEADY, TestCluster, header, problem, put_once};
+use crate::fixture::{STEADY, TestCluster, header, problem};
 
 /// The recipe of `docs/http-api.md`.
 #[test]
@@ -132,23 +132,4 @@ fn a_stream_ends_when_its_node_hears_the_leader_but_gets_no_entries() {
     // The leader never learns what the node lacks.
     test.ask("node-0", &ApiRequest::post("/v1/chaos/cut".to_owned(), &json!({ "direction": "out" })));
     assert!(watcher.until_ended().is_some());
-}
-
-#[test]
-fn what_a_cut_off_node_has_missed_is_new_only_to_earlier_watches() {
-    let test = TestCluster::start(3, &[STEADY, "--enable-chaos"]);
-    test.make_leader("node-1");
-    test.put("city", "Oslo");
-    test.all_equal();
-    let mut earlier = Listener::open(&test, "/v1/watch", "");
-    test.ask("node-0", &ApiRequest::post("/v1/chaos/cut".to_owned(), &json!({})));
-    assert!(test.ask("node-1", &put_once("city", "Rome")).status.is_success());
-    test.until("node-0", "the loss of the leader", |status| status.leader.is_none());
-    let mut later = Listener::open(&test, "/v1/watch", "");
-    test.ask("node-0", &ApiRequest::post("/v1/chaos/heal".to_owned(), &json!({})));
-
-    assert!(earlier.until("an event", |heard| !heard.name.is_empty()).data.contains("Rome"));
-    assert_eq!(later.until("an event", |heard| !heard.name.is_empty()).name, "lagged");
-    test.put("city", "Bergen");
-    assert!(later.until("an event", |heard| !heard.name.is_empty()).data.contains("Bergen"));
 }

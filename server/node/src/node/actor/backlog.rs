@@ -10,13 +10,13 @@ use super::Actor;
 use crate::node::handle::request::{CompletedRead, Query, Rejection, Responder};
 use crate::platform::{self, StoreStep};
 
-/// The first leader that this process has known since its start or an outage, which may be itself.
+/// The first leader that this process has known, which may be itself.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FirstLeader {
     term: Term,
     /// The commit index that it announced at first. A new leader does not know yet how much of the earlier terms is
     /// committed, so all their entries belong to the backlog too.
-    pub(super) commit_index: Index,
+    commit_index: Index,
 }
 
 impl FirstLeader {
@@ -26,12 +26,6 @@ impl FirstLeader {
             return None;
         };
         Some(FirstLeader { term: *term, commit_index: append.leader_commit })
-    }
-
-    /// The last of these entries that may have been committed before the node knew `leader`.
-    pub(super) fn last_old_entry(leader: Option<FirstLeader>, entries: &[Entry]) -> Option<Index> {
-        let is_old = |entry: &&Entry| leader.is_none_or(|leader| entry.term < leader.term);
-        entries.iter().take_while(is_old).last().map(|entry| entry.index)
     }
 }
 
@@ -45,29 +39,26 @@ impl Actor {
 
     /// Notes the first leader after a step: this node, or the sender of the step's message if the core follows it.
     pub(super) fn note_first_leader(&mut self, sender: Option<FirstLeader>) {
-        if self.node.leader().is_none() {
+        if self.first_leader.is_some() || self.node.leader().is_none() {
             return;
         }
         let term = self.node.current_term();
-        let leader = if self.node.role() == RoleName::Leader {
-            Some(FirstLeader { term, commit_index: Index::ZERO })
-        } else {
-            sender.filter(|sender| sender.term == term)
-        };
-        let Some(leader) = leader else { return };
-        if self.first_leader.is_none() {
-            self.first_leader = Some(leader);
-            self.extend_backlog(leader.commit_index);
+        if self.node.role() == RoleName::Leader {
+            self.first_leader = Some(FirstLeader { term, commit_index: Index::ZERO });
+        } else if let Some(sender) = sender
+            && sender.term == term
+        {
+            self.first_leader = Some(sender);
+            self.extend_backlog(sender.commit_index);
         }
-        self.note_leader_after_outage(leader);
     }
 
     /// Notes which of these newly committed entries belong to the backlog, before the store applies them.
     pub(super) fn note_backlog_in(&self, entries: &[Entry]) {
-        if let Some(last) = FirstLeader::last_old_entry(self.first_leader, entries) {
-            self.extend_backlog(last);
+        let is_old = |entry: &&Entry| self.first_leader.is_none_or(|leader| entry.term < leader.term);
+        if let Some(last) = entries.iter().take_while(is_old).last() {
+            self.extend_backlog(last.index);
         }
-        self.note_missed_in(entries);
     }
 
     fn extend_backlog(&self, end: Index) {
@@ -76,14 +67,11 @@ impl Actor {
     }
 
     pub(super) fn is_backlog_applied(&self) -> bool {
-        self.first_leader.is_some_and(|leader| self.has_caught_up_with(leader))
-    }
-
-    pub(super) fn has_caught_up_with(&self, leader: FirstLeader) -> bool {
         let applied = self.committed.applied();
         // Every leader begins its term with an entry. Once an entry of the current term is applied, so is everything
         // that was committed before that term.
-        self.node.log().term_at(applied) == Some(self.node.current_term()) && applied >= leader.commit_index
+        self.node.log().term_at(applied) == Some(self.node.current_term())
+            && self.first_leader.is_some_and(|leader| applied >= leader.commit_index)
     }
 
     /// Answers from this node's store, but neither from an empty one nor from the middle of the log that it starts with.

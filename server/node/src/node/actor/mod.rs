@@ -23,7 +23,6 @@ mod leadership;
 mod leases;
 mod leaving;
 mod log_on_disk;
-mod outage;
 mod quota;
 mod shutdown;
 mod snapshot_due;
@@ -90,8 +89,6 @@ pub(super) struct Actor {
     leadership: Leadership,
     /// `None` until this process knows a leader.
     first_leader: Option<FirstLeader>,
-    /// `None` unless the node has lost its leader, and has not caught up since.
-    outage: Option<outage::Outage>,
     lease_guard: LeaseGuard,
     /// When this leader last asked its silent followers for an answer (`follower_probes.rs`).
     asked_at: Micros,
@@ -167,7 +164,6 @@ impl Actor {
             self.answer_ended_transfers();
             self.leadership.publish(self.node.role(), self.node.current_term(), self.leader());
             self.note_following();
-            self.update_outage();
             self.recorder.publish();
             if self.may_stop() {
                 self.fail_pending_requests();

@@ -68,7 +68,6 @@ impl Actor {
             snapshot_due: SnapshotDue::new(id, snapshot_every, snapshot_bytes, store.size(), &limits),
             contradiction: recovered.contradiction,
             first_leader: None,
-            outage: None,
             lease_guard: LeaseGuard::default(),
             asked_at: Micros::ZERO,
             waiting: UnansweredRequests::default(),

@@ -20,8 +20,6 @@ pub(in crate::node) struct SharedChanges {
     followed_at: Arc<Mutex<Instant>>,
     /// Changes up to this index may be older than this process, even if it has yet to apply them (`actor/backlog.rs`).
     backlog_end: Arc<AtomicU64>,
-    /// The end of the changes that the node has missed without a leader, until it has caught up (`actor/outage.rs`).
-    missed_end: Arc<Mutex<Option<Arc<AtomicU64>>>>,
 }
 
 /// A position in the changes of the store, which advances as they are read.
@@ -32,8 +30,6 @@ pub struct Watcher {
     prefix: String,
     /// The first index that the watcher has not seen.
     next: u64,
-    /// The end of the missed changes, if the watch began during an outage.
-    missed_end: Option<Arc<AtomicU64>>,
 }
 
 impl SharedChanges {
@@ -44,7 +40,6 @@ impl SharedChanges {
             more: watch::Sender::new(()),
             followed_at: Arc::new(Mutex::new(Instant::now())),
             backlog_end: Arc::default(),
-            missed_end: Arc::default(),
         }
     }
 
@@ -72,11 +67,6 @@ impl SharedChanges {
         self.backlog_end.fetch_max(end, Ordering::Relaxed);
     }
 
-    /// Gives the watchers that begin from now on this end of missed changes, or none.
-    pub(in crate::node) fn set_missed_end(&self, end: Option<Arc<AtomicU64>>) {
-        *self.missed_end.lock().unwrap_or_else(PoisonError::into_inner) = end;
-    }
-
     fn after_backlog(&self) -> u64 {
         self.backlog_end.load(Ordering::Relaxed).saturating_add(1)
     }
@@ -87,13 +77,12 @@ impl SharedChanges {
     /// If changes from that index on are no longer kept.
     pub(in crate::node) fn watch(&self, prefix: String, from: Option<u64>) -> Result<Watcher, Compacted> {
         let more = self.more.subscribe();
-        let missed_end = self.missed_end.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let next = match from {
             Some(from) => from.max(1),
             None => self.history().end().max(self.after_backlog()),
         };
         self.history().since(next, &prefix)?;
-        Ok(Watcher { changes: self.clone(), more, prefix, next, missed_end })
+        Ok(Watcher { changes: self.clone(), more, prefix, next })
     }
 
     fn history(&self) -> MutexGuard<'_, ChangeHistory> {
@@ -129,10 +118,9 @@ impl Watcher {
         self.changes.followed_at.lock().unwrap_or_else(PoisonError::into_inner).elapsed()
     }
 
-    /// The first index after the changes that may be older than this watch, although the node had not applied them.
+    /// The first index after the changes that may be older than this process.
     pub(crate) fn after_backlog(&self) -> u64 {
-        let missed_end = self.missed_end.as_ref().map_or(0, |end| end.load(Ordering::Relaxed));
-        self.changes.after_backlog().max(missed_end.saturating_add(1))
+        self.changes.after_backlog()
     }
 
     pub fn resume_from(&mut self, index: u64) {
