@@ -112,11 +112,11 @@ impl ClusterTarget {
         if self.url.is_empty() { Manifest::load(&self.dir).ok() } else { None }
     }
 
-    /// The files that a command may read to reach the cluster.
+    /// The files that a command may read to reach the cluster, and the paths that a local cluster needs.
     pub(crate) fn input_files(&self) -> Vec<PathBuf> {
         let mut files = self.access.files(&self.dir);
         if let Ok(manifest) = Manifest::load(&self.dir) {
-            files.extend(manifest.settings_files(&self.dir));
+            files.extend(manifest.paths_in_use(&self.dir));
         }
         files
     }

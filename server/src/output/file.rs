@@ -50,6 +50,7 @@ enum Sink {
 
 impl OutputFile {
     /// Checks that the file can be written, and is none of the files `in_use`: the command's inputs and other outputs.
+    /// A node's data directory among them stands for all its files.
     pub(crate) fn open(name: &Path, content: Content, in_use: &[PathBuf]) -> anyhow::Result<OutputFile> {
         let mut output = OutputFile::new(name, content, Sink::Draft(None));
         output.prepare(in_use).with_context(|| output.cannot_write())?;
@@ -121,7 +122,16 @@ impl OutputFile {
                 other.display()
             );
         }
+        // `backup` itself refuses to replace anything but a backup.
+        if self.content != Content::Backup
+            && let Some(folder) = in_use.iter().find(|folder| exists_within(&self.name, folder))
+        {
+            bail!("it is a file of the data directory {}; name another file", folder.display());
+        }
         self.path = follow_links(&self.name)?;
+        // The command's report would overwrite the content. Whoever names `/dev/stdout` itself wants both there.
+        let takes_report = !is_descriptor(&self.path) && is_same_file(&self.path, Path::new("/dev/stdout"));
+        ensure!(!takes_report, "it is the same file as standard output; name another file");
         let can_be_followed = matches!(self.content, Content::Trace | Content::Recording);
         match fs::metadata(&self.path) {
             Ok(_) if self.content == Content::Backup => {}
@@ -175,10 +185,17 @@ impl OutputFile {
         if !is_fixed || self.content == Content::Backup {
             return Err(failure.error);
         }
-        let mut complete = failure.file.reopen()?;
-        io::copy(&mut complete, &mut File::create(&self.path)?)?;
-        Ok(())
+        let Err(error) = copy_into(&failure.file, &self.path) else { return Ok(()) };
+        let (_, kept) = failure.file.keep()?;
+        Err(io::Error::new(error.kind(), format!("{error}; the complete content is in {}", kept.display())))
     }
+}
+
+fn copy_into(draft: &NamedTempFile, path: &Path) -> io::Result<()> {
+    let mut complete = draft.reopen()?;
+    let mut file = File::create(path)?;
+    io::copy(&mut complete, &mut file)?;
+    file.sync_all()
 }
 
 impl Write for OutputFile {
@@ -261,6 +278,11 @@ fn is_descriptor(path: &Path) -> bool {
 
 fn folder_of(path: &Path) -> &Path {
     path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+fn exists_within(file: &Path, folder: &Path) -> bool {
+    let (Ok(file), Ok(folder)) = (file.canonicalize(), folder.canonicalize()) else { return false };
+    folder.is_dir() && file.starts_with(folder)
 }
 
 /// Whether both paths lead to one regular file. A terminal may well be both input and output.

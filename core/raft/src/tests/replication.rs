@@ -105,7 +105,7 @@ fn malformed_appends_are_ignored() {
 
 /// Messages that confirm reads do not reveal lost entries. So heartbeats, which do, still go out during a steady stream
 /// of reads. Regression: such messages delayed the heartbeat, and the follower stayed behind forever.
-/// `mini-raft check --random` finds this with seed 906.
+/// The scenario that `swarm::draw` gives for seed 906 shows this.
 #[test]
 fn replicate_lost_append_recovered_under_a_stream_of_reads() {
     let mut cluster = Cluster::with(3, |config| config.max_inflight = 1, []);

@@ -121,11 +121,15 @@ impl Manifest {
         dir.join(FILE).exists()
     }
 
-    /// The paths from which the cluster in `dir` may take its settings: this manifest, and the values of its flags.
-    pub fn settings_files(&self, dir: &Path) -> Vec<PathBuf> {
+    /// The paths that the cluster in `dir` needs: this manifest, its secret, the data directories of its nodes, and the
+    /// files that its flags name.
+    pub fn paths_in_use(&self, dir: &Path) -> Vec<PathBuf> {
+        let mut paths = vec![dir.join(FILE), dir.join("secret")];
+        paths.extend(self.nodes.iter().map(|node| dir.join(&node.id)));
         let values =
             self.flags.iter().map(|flag| flag.split_once('=').map_or(flag.as_str(), |(_, value)| value));
-        values.map(PathBuf::from).chain([dir.join(FILE)]).collect()
+        paths.extend(values.map(PathBuf::from).filter(|path| path.is_file()));
+        paths
     }
 
     /// Reads the manifest of the cluster in this directory.

@@ -53,8 +53,9 @@ pub(super) async fn prefer_member(client: &mut ClusterClient) -> Result<(), Call
 }
 
 /// A node of higher rank is likely to have newer keys.
-fn rank(status: &NodeStatus) -> (bool, u64) {
-    (status.ready && !is_outside(status), status.last_applied)
+fn rank(status: &NodeStatus) -> (bool, u64, bool) {
+    let is_member = !is_outside(status);
+    (status.ready && is_member, status.last_applied, is_member)
 }
 
 /// Whether the node knows the members, and is not among them. An outgoing voter does not count as a member, because a

@@ -54,6 +54,7 @@ fn a_command_that_cannot_work_stops_at_once_and_changes_no_file() {
         ("sim s.json --trace new --messages ./new", "same file"),
         ("sim s.json --trace old --messages ./old", "same file"),
         ("sim s.json --trace old --messages missing/new", "missing/new"),
+        ("sim s.json --trace old >>old", "same file"),
         ("check . --minimize --output s.json", "same file"),
         ("check --seeds 0..1000000000 --minimize --output missing/new", "missing/new"),
         ("check --server --seeds 0..1000000000 --record .", "cannot write"),
@@ -66,6 +67,20 @@ fn a_command_that_cannot_work_stops_at_once_and_changes_no_file() {
         let output = folder.run(&format!("exec mini-raft {arguments}"));
         assert!(code(&output) == 2 && stderr(&output).contains(reason), "{arguments}: {output:?}");
         assert!(output.stdout.is_empty() && folder.is_unchanged(), "{arguments}");
+    }
+}
+
+#[test]
+fn a_recording_replaces_no_file_of_its_cluster() {
+    let manifest = r#"{"version":1,"cluster":"c","formed":true,"flags":[],
+        "nodes":[{"id":"node-0","port":1,"process":null}]}"#;
+    let folder = Folder::new();
+    fs::write(folder.0.path().join("cluster.json"), manifest).expect("a file");
+    for file in ["secret", "node-0/identity.json"] {
+        let output =
+            folder.run(&format!("mkdir -p node-0; cp old {file}; mini-raft record --dir . -o {file}"));
+        assert!(code(&output) == 2 && stderr(&output).contains("name another file"), "{output:?}");
+        assert_eq!(folder.read(file), "earlier");
     }
 }
 
