@@ -30,12 +30,13 @@ pub fn middle_of(fold: Column) -> u64 {
     fold.first + fold.count() / 2
 }
 
-/// Returns the entry to which this key leads from the selected one, or from the end of the leader's log.
+/// Returns the entry to which this key leads from the selected one, or else from the end of a log that has entries.
 pub fn next_entry(view: &LogView, key: &str) -> Option<(u32, u64)> {
-    let (node, index) = view.selected.unwrap_or((view.leader.unwrap_or(0), view.last + 1));
-    let position = view.rows.iter().position(|row| row.node == node)?;
     let mut with_entries = view.rows.iter().filter(|row| row.last > row.snapshot && row.last >= view.first);
-    let own = &view.rows[position];
+    let leader = with_entries.clone().find(|row| Some(row.node) == view.leader);
+    let start = leader.or(with_entries.clone().next())?;
+    let (node, index) = view.selected.unwrap_or((start.node, view.last + 1));
+    let own = view.rows.iter().find(|row| row.node == node)?;
     let (row, index) = match key {
         "ArrowLeft" => (own, index.saturating_sub(1)),
         "ArrowRight" => (own, index + 1),
@@ -89,6 +90,13 @@ mod tests {
             "an empty log has no entry to go to"
         );
         assert_eq!(next_entry(&view(Some((1, 7))), "x"), None);
+    }
+
+    #[test]
+    fn keys_begin_in_a_log_that_has_entries() {
+        let mut view = LogView { leader: None, ..view(None) };
+        view.rows[0].last = 0;
+        assert_eq!(next_entry(&view, "ArrowLeft"), Some((1, 9)));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use mini_raft_course::parts::{Part, Parts};
 use super::cell::LogCellView;
 use super::columns::Column;
 use crate::cluster_view::log::{CellProof, LogRow};
-use crate::graphics::entry::EntryView;
+use crate::graphics::entry::{EntryView, Mark};
 use crate::text::labels::committed_word;
 use crate::text::server::short_term;
 use crate::text::{Names, clauses};
@@ -17,7 +17,7 @@ use crate::tr;
 pub struct FoldView {
     /// Its label is the first term.
     pub upper: EntryView,
-    /// Its label is the last term if that is another one, and otherwise the number of entries.
+    /// Its label is the last term if that is another one, and otherwise the number of entries that look like it.
     pub lower: EntryView,
     /// Whether the server has just applied one of its entries.
     pub is_just_applied: bool,
@@ -45,6 +45,9 @@ pub fn fold_view(
         format!("…{}", short_term(last.entry.term))
     } else if column.count() == 1 {
         "…".to_owned()
+    } else if first.picture.mark == Mark::Committed && last.picture.mark == Mark::Open {
+        // The number of all entries would read as if none of them were committed.
+        format!("+{}", column.last.saturating_sub(row.reach.known))
     } else {
         format!("×{}", column.count())
     };

@@ -68,6 +68,9 @@ fn assert_true(session: &PageSession, view: &LogView) -> usize {
             let shown = fold.as_ref().map(|fold| (fold.upper.term, fold.lower.term));
             assert_eq!(shown, terms.clone().min().zip(terms.max()), "{place}");
             if let Some(fold) = fold {
+                if let Some(count) = fold.lower.label.strip_prefix('+') {
+                    assert_eq!(count, (column.last - machine.known_commit().0).to_string(), "{place}");
+                }
                 assert_eq!(
                     fold.upper.mark == Mark::Committed,
                     column.first <= machine.known_commit().0,

@@ -89,7 +89,10 @@ fn whole_picture(session: &PageSession, options: &PictureOptions, label: Label) 
         view.remark.clear();
     }
     if !options.parts.has(Part::Inspector) {
-        view.selected = options.focus.entry;
+        // The server may have lost the entry since the user chose it.
+        view.selected = options.focus.entry.filter(|&(node, index)| {
+            view.rows.get(node as usize).is_some_and(|row| row.snapshot < index && index <= row.last)
+        });
     }
     if let Some((node, index)) = view.selected {
         add_cells(&mut view, session, index, label);
@@ -164,12 +167,11 @@ fn priorities(view: &LogView, session: &PageSession, stretches: &[Stretch], focu
         required.push(view.last + 1);
     }
 
-    let mut wanted = Vec::new();
+    let mut wanted = vec![discussed(view, session)];
     if let Some((fold, middle)) = focus.opened {
         let around = (0..RECENT_INDEXES).flat_map(|step| [middle + step, middle.saturating_sub(step + 1)]);
         wanted.push(around.filter(|index| fold.contains(*index)).collect());
     }
-    wanted.push(discussed(view, session));
     if let Some(conflict) = stretches.iter().find(|stretch| stretch.differs) {
         wanted.push((conflict.first..=conflict.last).take(CONFLICT_ENTRIES).collect());
     }
