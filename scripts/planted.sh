@@ -15,6 +15,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 target=${CARGO_TARGET_DIR:-$root/target}
 copy=$target/planted
 list=$root/tests/data/planted.txt
+program=$target/release/mini-raft-planted
 SEARCH=${SEARCH:-5000}
 # Maximum number of seeds that are played before the result is looked at.
 step_max=16
@@ -28,9 +29,9 @@ edit() {
     done
 }
 
-# Copies the tracked files, and applies all patches. All other crates are those of `make unit`: Cargo
-# takes them from there, because the files keep their times, and for the reason in build-server.sh. The package of the
-# server gets another name and the node another version, or Cargo would take the faults for the real server.
+# Copies the tracked files, and applies all patches. The files keep their times, so Cargo reuses the crates that no patch
+# changes. The package of the server gets another name and the node another version, or Cargo would take the faults for
+# the real server.
 plant() {
     rm -rf "$copy"
     mkdir -p "$copy"
@@ -45,12 +46,10 @@ plant() {
     edit '/^name = "mini-raft-node"$/{n;s/.*/version = "0.0.0-planted"/;}' "$copy/Cargo.lock"
 }
 
-# Compiles the server of the copy, and sets `program`. The argument is `debug` or `release`.
+# The faults and their searches take hundreds of runs, which is worth an optimised build.
 build() {
-    local targets=(--workspace --exclude mini-raft-web --test damaged)
-    [ "$1" = debug ] || targets=(--release --package mini-raft-server-planted)
-    cargo build --locked --bin mini-raft-planted "${targets[@]}" --manifest-path "$copy/Cargo.toml" --target-dir "$target"
-    program=$target/$1/mini-raft-planted
+    cargo build --locked --release --package mini-raft-server-planted --bin mini-raft-planted \
+        --manifest-path "$copy/Cargo.toml" --target-dir "$target"
 }
 
 # Prints the first of these seeds in which a simulated cluster with this fault fails, or nothing.
@@ -89,8 +88,6 @@ passes() {
 # Finds new seeds for these faults, and writes them into the list. Fails if a fault has none.
 refresh() {
     local name seed missed=0
-    # A search plays hundreds of seeds, which is worth an optimised build.
-    build release
     for name in "$@"; do
         echo "searching for a new seed: $name"
         seed=$(search "$name")
@@ -120,7 +117,7 @@ main() {
         fi
     done
     plant
-    build debug
+    build
     for name in "${names[@]}"; do
         seed=$(replay "$name")
         if [ -n "$seed" ]; then
