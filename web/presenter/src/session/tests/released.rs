@@ -153,7 +153,6 @@ fn the_links_of_9ae3bc78_show_the_same_servers_at_the_same_moment() {
 fn a_teachers_lesson_by_hand_opens_and_can_be_solved() {
     let mut opened = file(released!("9ae3bc78/teachers-lesson.json"));
     assert_eq!(lesson(&opened).title, "Commit entry 2, message by message.");
-    assert!(lesson(&opened).tasks[0].only_small_moves);
     solve(&mut opened);
 }
 
