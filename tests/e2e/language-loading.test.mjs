@@ -64,7 +64,7 @@ pageTest("Nobody downloads a language that only the browser prefers", { ...OWN_S
   try {
     await page.goto(site.url);
     await speaks(page, "en");
-    await isKept(page, site.url);
+    await isKept(page, `${site.url}index.html`);
     assert.deepEqual(catalogues(site), []);
   } finally {
     await site.close();
@@ -175,7 +175,7 @@ for (const [when, fragment] of [["at the start", "#lang=zh-Hans"], ["in the cour
     const site = await serveSite();
     try {
       await page.goto(site.url + fragment);
-      await isKept(page, site.url);
+      await isKept(page, `${site.url}index.html`);
       if (!fragment) await page.evaluate(() => window.languages.load("zh-Hans"));
       await isKept(page, site.url + CATALOGUE);
     } finally {
