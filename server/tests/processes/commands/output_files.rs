@@ -119,8 +119,9 @@ fn an_interruption_leaves_the_earlier_trace_and_a_new_one_can_be_followed() {
 
     let mut growing = folder.shell(&format!("{long_run} new")).launch();
     until("the first lines", || folder.0.path().join("new").metadata().is_ok_and(|file| file.len() > 0));
-    growing.signal(Signal::INT);
-    assert_eq!(code(&growing.output()), 130);
+    // Without a draft, the command does not listen for SIGINT, which a shell's background job ignores.
+    growing.signal(Signal::TERM);
+    assert_eq!(growing.output().status.code(), None, "it was still running");
 }
 
 #[test]
