@@ -41,6 +41,14 @@ impl Folder {
         fs::read_dir(self.0.path()).expect("a folder").count()
     }
 
+    /// The check of the path also creates a draft for a moment, but an empty one.
+    fn has_written_draft(&self) -> bool {
+        fs::read_dir(self.0.path()).expect("a folder").flatten().any(|entry| {
+            let is_draft = entry.file_name().to_string_lossy().starts_with(".mini-raft-draft-");
+            is_draft && entry.metadata().is_ok_and(|draft| draft.len() > 0)
+        })
+    }
+
     fn is_unchanged(&self) -> bool {
         self.read("s.json") == SCENARIO && self.read("old") == "earlier" && self.file_count() == 2
     }
@@ -113,7 +121,7 @@ fn an_interruption_leaves_the_earlier_trace_and_a_new_one_can_be_followed() {
     let folder = Folder::new();
     let long_run = "exec mini-raft sim default --until-ms 3600000 --trace";
     let mut replacing = folder.shell(&format!("{long_run} old")).launch();
-    until("the draft", || folder.file_count() == 3);
+    until("the draft", || folder.has_written_draft());
     replacing.signal(Signal::INT);
     assert!(code(&replacing.output()) == 130 && folder.is_unchanged());
 
