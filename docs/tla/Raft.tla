@@ -83,7 +83,7 @@ IsQuorum(set, entries) ==
     /\ OutgoingOf(entries) # {} => IsMajority(set, OutgoingOf(entries))
 
 ---------------------------------------------------------------------------------
-\* Messages. Most name no receiver: what they say is true for whoever hears it.
+\* Messages. Most do not name a receiver, because they are true for any server.
 
 VoteRequest(term, from, entries) ==
     [type |-> "RequestVote", term |-> term, from |-> from, lastIndex |-> Len(entries), lastTerm |-> LastTerm(entries)]
@@ -420,7 +420,7 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 ---------------------------------------------------------------------------------
-\* What Raft promises (Figure 3 of the paper).
+\* The guarantees of Raft (Figure 3 of the paper).
 
 \* At most one server is ever elected in a term.
 ElectionSafety == \A a, b \in elected : a[1] = b[1] => a = b

@@ -70,7 +70,7 @@ TraceInit ==
     /\ InitWith(TraceDisks)
     /\ at = 1
 
-\* After the last step nothing happens for ever, which is no deadlock.
+\* After the last step nothing happens for ever, which is not a deadlock.
 TraceNext ==
     \/ /\ at <= Len(Trace)
        /\ Step(Trace[at])
