@@ -6,9 +6,9 @@ use axum::body::Body;
 use axum::extract::{Query, Request};
 use axum::http::{HeaderMap, StatusCode, Uri, header};
 use bytes::{Bytes, BytesMut};
-use data_encoding::HEXLOWER_PERMISSIVE;
 use http_body_util::BodyExt;
 use hyper::body::Body as _;
+use percent_encoding::percent_decode_str;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
@@ -127,21 +127,17 @@ pub(super) async fn json_of<T: DeserializeOwned>(request: Request) -> Result<T, 
     serde_json::from_slice(&body).map_err(|error| Problem::bad_request(format!("the body is wrong: {error}")))
 }
 
-/// Decodes the `%xx` in a part of a path; `None` if the result is not UTF-8, or a `%` has no digits.
+/// Decodes the `%xx` in a part of a path; `None` if the result is not UTF-8, or a `%` lacks its two hex digits.
 pub(super) fn percent_decoded(encoded: &str) -> Option<String> {
-    let mut bytes = Vec::with_capacity(encoded.len());
-    let mut rest = encoded.as_bytes();
-    while let Some((&first, after)) = rest.split_first() {
-        if first == b'%' {
-            let (digits, after) = after.split_at_checked(2)?;
-            bytes.extend(HEXLOWER_PERMISSIVE.decode(digits).ok()?);
-            rest = after;
-        } else {
-            bytes.push(first);
-            rest = after;
+    // The library would keep a malformed escape as it is, so `a%` and `a%25` would name the same key.
+    for after_percent in encoded.split('%').skip(1) {
+        let digits = after_percent.as_bytes().get(..2)?;
+        if !digits.iter().all(u8::is_ascii_hexdigit) {
+            return None;
         }
     }
-    String::from_utf8(bytes).ok()
+    let decoded = percent_decode_str(encoded).decode_utf8().ok()?;
+    Some(decoded.into_owned())
 }
 
 /// The path and query of a request, to be appended to the URL of another node.
@@ -160,6 +156,8 @@ mod tests {
         assert_eq!(percent_decoded("%ff"), None);
         assert_eq!(percent_decoded("%4"), None);
         assert_eq!(percent_decoded("%+4"), None);
+        assert_eq!(percent_decoded("%%41"), None);
+        assert_eq!(percent_decoded("%2541+%2f").as_deref(), Some("%41+/"));
     }
 
     #[tokio::test]

@@ -1,12 +1,14 @@
 //! The requests of a client, and when they may be retried.
 
-use std::fmt::Write;
-
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
 use hyper::Method;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::platform;
+
+/// The characters to percent-encode: all except the unreserved ones of RFC 3986.
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// A request that any node of the cluster may receive.
 #[derive(Clone, Debug)]
@@ -99,18 +101,11 @@ fn random_key() -> String {
 
 /// Encodes a text as one segment of a path, or as one value of a query.
 pub(super) fn percent_encoded(text: &str) -> String {
-    let mut encoded = String::with_capacity(text.len());
-    for byte in text.bytes() {
-        match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' => encoded.push(byte as char),
-            _ => write!(encoded, "%{byte:02X}").expect("a string takes all"),
-        }
-    }
     // Clients, proxies and servers may resolve the segments `.` and `..`.
-    match encoded.as_str() {
+    match text {
         "." => "%2E".to_owned(),
         ".." => "%2E%2E".to_owned(),
-        _ => encoded,
+        _ => utf8_percent_encode(text, ESCAPED).to_string(),
     }
 }
 

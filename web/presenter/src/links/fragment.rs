@@ -13,6 +13,7 @@
 use mini_raft_core::scenario::limits;
 use mini_raft_core::text::steers;
 use mini_raft_core::time::Micros;
+use percent_encoding::percent_decode_str;
 
 use crate::msg::{PageView, Unit};
 
@@ -134,20 +135,7 @@ pub fn with_language(link: &str, tag: Option<&str>) -> String {
 
 /// Replaces each `%XX` by its byte. Any other `%` stays.
 fn percent_decoded(text: &str) -> String {
-    let mut pieces = text.split('%');
-    let mut bytes = pieces.next().unwrap_or_default().as_bytes().to_vec();
-    for piece in pieces {
-        if let Some((digits, rest)) = piece.split_at_checked(2)
-            && let Ok(byte) = u8::from_str_radix(digits, 16)
-        {
-            bytes.push(byte);
-            bytes.extend_from_slice(rest.as_bytes());
-        } else {
-            bytes.push(b'%');
-            bytes.extend_from_slice(piece.as_bytes());
-        }
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+    percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 /// Splits a link into its parts. Returns `None` if the fragment is not a link to a run, and an error message if the

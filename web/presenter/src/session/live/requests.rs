@@ -9,6 +9,7 @@ use mini_raft_core::sim::Command;
 use mini_raft_core::sim::command::LinkTargets;
 use mini_raft_core::sim::event::{ClientError, Event, EventKind};
 use mini_raft_core::time::Micros;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Value, json};
 
 use super::Feed;
@@ -16,6 +17,9 @@ use crate::msg::{ClusterMsg, ClusterReply, MemberChange, YOU};
 use crate::session::outbox::ClusterRequest;
 use crate::session::player::Notices;
 use crate::text;
+
+/// The characters to percent-encode: all except the unreserved ones of RFC 3986.
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// How long a node stays paused, in milliseconds.
 const PAUSE_MS: u32 = 5_000;
@@ -260,15 +264,7 @@ fn field_of(problem: &str, name: &str) -> Option<String> {
 
 /// Percent-encodes a key for a path.
 fn encoded(key: &str) -> String {
-    let mut encoded = String::new();
-    for byte in key.bytes() {
-        if byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte) {
-            encoded.push(char::from(byte));
-        } else {
-            encoded += &format!("%{byte:02X}");
-        }
-    }
-    encoded
+    utf8_percent_encode(key, ESCAPED).to_string()
 }
 
 #[cfg(test)]
