@@ -58,10 +58,9 @@ fn a_mistake_that_needs_a_faulty_network_is_found_and_its_log_is_kept() {
     // The run stops at the first finding, long before its end. Chance decides which harm of the mistake shows first.
     let mut audit = Audit::start("4m", "raft.py", "cuts-log");
     let found = report(&audit.process.output(), 1);
-    assert!(
-        found["lines"].as_u64() < found["findings"][0]["line"].as_u64().map(|line| line + 100),
-        "{found}"
-    );
+    let lines = found["lines"].as_u64().expect("the report has the number of lines");
+    let finding_line = found["findings"][0]["line"].as_u64().expect("the first finding has a line");
+    assert!(lines < finding_line + 100, "{found}");
     let again = report(&run(&["audit", found["log"].as_str().expect("a path"), "--format", "json"]), 1);
     assert_eq!(again["findings"], found["findings"]);
     assert!(fs::read_to_string(audit.file("n2.stderr.txt")).expect("it is kept").contains("I am n2"));
