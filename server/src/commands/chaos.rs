@@ -11,6 +11,7 @@ use mini_raft_harness::chaos::nemesis::{can_cut_links, restore};
 use mini_raft_harness::chaos::run::{ChaosProgress, sweep};
 use mini_raft_harness::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run as run_plan};
 use mini_raft_harness::cluster::{ClusterShape, LocalCluster, Started, validate_flags};
+use mini_raft_node::client::Http;
 
 use crate::access::TokenFile;
 use crate::commands::start::this_program;
@@ -117,36 +118,23 @@ fn run_on_temporary_cluster(args: &Args, seed: u64) -> anyhow::Result<ChaosRepor
 /// user's cluster.
 async fn inject_faults(cluster: &mut LocalCluster, args: &Args, seed: u64) -> anyhow::Result<ChaosReport> {
     let http = cluster.http()?;
-    let can_cut = match can_cut_links(cluster, &http).await {
-        Err(error) if args.faults.contains(&ChaosFaultKind::Partition) => return Err(error),
-        result => result.is_ok(),
-    };
-    if can_cut {
-        cluster.enable_chaos();
-    }
-    let kinds = if !args.faults.is_empty() {
-        args.faults.clone()
-    } else if can_cut {
-        ChaosFaultKind::ALL.to_vec()
-    } else {
-        vec![ChaosFaultKind::Kill, ChaosFaultKind::Pause]
-    };
-    if !can_cut && args.faults.is_empty() && args.format == OutputFormat::Text {
-        pipe::to_stderr("note: no links are cut: the nodes were started without --enable-chaos\n")?;
-    }
+    let kinds = choose_fault_kinds(cluster, &http, args).await?;
     let interrupted = interrupted()?;
+    // A random prefix keeps this run's keys apart from the user's, and from other runs with the same seed.
     let prefix = format!("chaos-{:08x}/", random_seed()? as u32);
     let plan = ChaosPlan { kinds, span: args.span, kills: 0, seed, prefix };
     let bar = waits::spinner("waiting for the cluster");
-    let mut tell = |moment: &ChaosProgress<'_>| bar.set_message(describe_progress(moment));
+    let mut show_progress = |moment: &ChaosProgress<'_>| bar.set_message(describe_progress(moment));
     let ran = tokio::select! {
-        ran = run_plan(cluster, &plan, &mut tell) => ran,
+        ran = run_plan(cluster, &plan, &mut show_progress) => ran,
         () = interrupted => Err(Interrupted("nothing was verified").into()),
     };
+    // A run that failed or was interrupted may have left nodes killed, paused or cut off.
     if !ran.as_ref().is_ok_and(|ran| ran.report.ok) {
         bar.set_message("bringing all nodes back");
         restore(cluster, &http).await;
     }
+    // Only a user's cluster outlives the command. A temporary one is deleted with all its keys.
     let mut swept = Ok(());
     if args.dir.is_some() {
         bar.set_message("removing the keys");
@@ -159,6 +147,35 @@ async fn inject_faults(cluster: &mut LocalCluster, args: &Args, seed: u64) -> an
         report.problems.push(format!("keys that begin with {:?} are still there: {why:#}", plan.prefix));
     }
     Ok(report)
+}
+
+/// Returns the kinds of faults that the user has named, or else all that this cluster allows.
+///
+/// # Errors
+/// If the user asks for partitions, and the nodes cannot cut their links.
+async fn choose_fault_kinds(
+    cluster: &mut LocalCluster,
+    http: &Http,
+    args: &Args,
+) -> anyhow::Result<Vec<ChaosFaultKind>> {
+    let can_cut = match can_cut_links(cluster, http).await {
+        Err(error) if args.faults.contains(&ChaosFaultKind::Partition) => return Err(error),
+        result => result.is_ok(),
+    };
+    if can_cut {
+        // A node that the run kills and restarts must be able to cut its links again.
+        cluster.enable_chaos();
+    }
+    if !args.faults.is_empty() {
+        return Ok(args.faults.clone());
+    }
+    if can_cut {
+        return Ok(ChaosFaultKind::ALL.to_vec());
+    }
+    if args.format == OutputFormat::Text {
+        pipe::to_stderr("note: no links are cut: the nodes were started without --enable-chaos\n")?;
+    }
+    Ok(vec![ChaosFaultKind::Kill, ChaosFaultKind::Pause])
 }
 
 fn random_seed() -> anyhow::Result<u64> {

@@ -131,6 +131,8 @@ fn find(rule: Rule, seeds: u64) -> Option<CaughtMutant> {
     None
 }
 
+/// The scenario that `mini-raft check --random` plays for this seed, without the rule. Its faults are adapted to the
+/// run, so `swarm::unmask`, which plays them as they were drawn, would find other seeds.
 fn scenario_without(rule: Rule, seed: u64) -> Scenario {
     Scenario { setup: draw_without(rule, seed).setup, ..random_run::scenario(seed) }
 }

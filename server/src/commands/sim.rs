@@ -88,18 +88,11 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         scenario.setup.seed = seed;
     }
     if let Some(until) = args.until_ms {
-        let (steps, expectations) = scenario.end_at(until);
-        if steps + expectations > 0 {
-            let note = format!(
-                "left out, because the run ends at {}: {} and {}",
-                seconds(until),
-                counted(steps as u64, "step", "steps"),
-                counted(expectations as u64, "expectation", "expectations"),
-            );
-            pipe::to_stderr(&labelled("note: ", &note, width_of_stderr()))?;
-        }
+        end_scenario_at(&mut scenario, until)?;
     }
+    // If another program reads a trace or a log from standard output, the report must go to standard error.
     let stdout_is_taken = [&args.trace, &args.messages].iter().any(|file| file.as_deref() == Some("-"));
+    // An output must not overwrite the scenario or the other output.
     let mut in_use: Vec<PathBuf> = input::file_of(name).into_iter().collect();
     if stdout_is_taken {
         in_use.push("/dev/stdout".into());
@@ -124,6 +117,21 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     }
     saved?;
     Ok(if report.ok() { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
+}
+
+/// Applies `--until-ms`, and says what that leaves out, so that nobody thinks that a skipped expectation was met.
+fn end_scenario_at(scenario: &mut Scenario, until: Micros) -> anyhow::Result<()> {
+    let (steps, expectations) = scenario.end_at(until);
+    if steps + expectations > 0 {
+        let note = format!(
+            "left out, because the run ends at {}: {} and {}",
+            seconds(until),
+            counted(steps as u64, "step", "steps"),
+            counted(expectations as u64, "expectation", "expectations"),
+        );
+        pipe::to_stderr(&labelled("note: ", &note, width_of_stderr()))?;
+    }
+    Ok(())
 }
 
 fn seed(text: &str) -> anyhow::Result<u64> {

@@ -129,22 +129,32 @@ impl OutputFile {
             bail!("it is a file of the data directory {}; name another file", folder.display());
         }
         self.path = follow_links(&self.name)?;
-        // The command's report would overwrite the content. Whoever names `/dev/stdout` itself wants both there.
+        // The command's report would overwrite the content. A user who names `/dev/stdout` itself wants both there.
         let takes_report = !is_descriptor(&self.path) && is_same_file(&self.path, Path::new("/dev/stdout"));
         ensure!(!takes_report, "it is the same file as standard output; name another file");
+        self.choose_sink()
+    }
+
+    /// Switches to writing directly where a draft is impossible or unwanted. Otherwise, checks that a draft can be
+    /// created.
+    fn choose_sink(&mut self) -> anyhow::Result<()> {
+        // A user may follow a trace with `tail -f`, which would not see the draft.
         let can_be_followed = matches!(self.content, Content::Trace | Content::Recording);
         match fs::metadata(&self.path) {
+            // A backup is always a new file, so it is never written into the earlier one.
             Ok(_) if self.content == Content::Backup => {}
             Ok(earlier) => {
                 // This also refuses a folder, and a write-protected file, which a rename would replace.
                 let file = File::options().append(true).open(&self.path)?;
-                if !earlier.is_file() || is_descriptor(&self.path) || (can_be_followed && earlier.len() == 0)
-                {
+                // A rename would not reach the reader of a pipe, a device or an open descriptor.
+                let is_stream = !earlier.is_file() || is_descriptor(&self.path);
+                if is_stream || (can_be_followed && earlier.len() == 0) {
                     self.sink = Sink::Direct(Box::new(file));
                     return Ok(());
                 }
             }
             Err(error) if error.kind() != ErrorKind::NotFound => return Err(error.into()),
+            // There is no earlier file to protect.
             Err(_) if can_be_followed => {
                 self.sink = Sink::Direct(Box::new(create_new(&self.path, self.content)?));
                 self.is_placeholder = true;
@@ -155,9 +165,10 @@ impl OutputFile {
                 ensure!(!path.ends_with(std::path::is_separator), "it names a folder, not a file");
             }
         }
+        // Fail now, and not after the work. This trial draft is deleted at once.
         match create_draft(&self.path, self.content) {
             Ok(_) => Ok(()),
-            // The error's own text names the draft, which nobody knows.
+            // The error's own text names the draft, which the user has never heard of.
             Err(error) => {
                 Err(anyhow!("cannot create a file in {}: {}", folder_of(&self.path).display(), error.kind()))
             }

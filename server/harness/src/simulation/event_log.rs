@@ -4,7 +4,7 @@ use std::fmt::Arguments;
 use std::hash::{DefaultHasher, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// What has happened. Clones are the same log.
+/// The events of a run. Clones share one log.
 #[derive(Clone, Debug, Default)]
 pub struct EventLog(Arc<Mutex<LogState>>);
 
@@ -33,6 +33,11 @@ impl EventLog {
         if let Some(lines) = &mut state.lines {
             lines.push(format!("{at_ms} ms: {words}"));
         }
+    }
+
+    /// Adds an event of which only the time and the name go into the hash, such as a fault or an operator's job.
+    pub(super) fn record_named(&self, at_ms: u64, name: &str, words: Arguments<'_>) {
+        self.record(at_ms, 0, name, [0; 3], words);
     }
 
     /// Adds words for readers about something that follows from the events.

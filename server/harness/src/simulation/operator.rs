@@ -182,6 +182,7 @@ impl Operator {
             self.until_all_agree().await.with_context(|| format!("the operator has tried to {job}"))?;
             sleep(Duration::from_millis(self.rng.between(0, 600))).await;
         }
+        // A removed node may have been left running. From here on, only members run.
         for machine in std::mem::take(&mut self.removed).into_keys() {
             self.switch_off(machine, Shutdown::Kill).await?;
         }

@@ -126,6 +126,7 @@ impl PlainClient {
         let Some(room) = self.room_for(&key) else { return };
         // This write is one byte too long, so the reference objects if it is done.
         self.try_once(&Request::put(&key, vec![b'.'; room + 1])).await;
+        // An attempt without an answer may still have been applied, so the room is measured again each time.
         let length = loop {
             let Some(room) = self.room_for(&key) else { return };
             if self.try_once(&Request::put(&key, vec![b'.'; room])).await {
@@ -133,6 +134,7 @@ impl PlainClient {
             }
             self.pause((200, 1000)).await;
         };
+        // A full store must still accept a write that does not make it larger.
         while !self.try_once(&Request::put(&key, vec![b','; length])).await {
             self.pause((200, 1000)).await;
         }

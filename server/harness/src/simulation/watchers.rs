@@ -215,14 +215,18 @@ impl Position {
             Some(source) => reference.processes(stream.node)[source.number].backlog_end,
             None => reference.backlog_end(stream.node),
         };
+        // A node's backlog is committed, even if no store has applied it yet.
         let committed = reference.last_index().max(backlog_end);
         match (field(event, "event:"), self.after) {
+            // "lagged" skips changes. A node may do that if the watcher's position is not from this log, if the watcher
+            // wants only new changes and these are old, or if the node may no longer have them.
             (Some("lagged"), _) if stream.is_foreign => {}
             (Some("lagged"), Some(after)) if stream.wants_only_new && after < id && id <= backlog_end => {}
             (Some("lagged"), Some(after)) => {
                 ensure!(reference.may_lack_changes_after(stream.node, after), "it lags without a reason");
                 ensure!(after < id && id <= committed, "it lags, and goes on after index {id}");
             }
+            // Changes must come in the order of the log, without gaps or repeats.
             (Some("change"), Some(_)) => {
                 let change = Change::of_json(&data, "index").context("a change has the wrong form")?;
                 let next =
@@ -247,6 +251,7 @@ impl Position {
                     bail!("it leaves out {next}");
                 }
             }
+            // The watcher did not name an index, so the first event says where the stream begins.
             (None, None) if !stream.is_foreign => {
                 ensure!(id <= committed, "it begins after index {id}, which is not committed");
             }

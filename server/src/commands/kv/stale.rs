@@ -105,9 +105,11 @@ fn warn(served: &Served, status: Option<&NodeStatus>) -> anyhow::Result<()> {
 /// The warning for a stale read, from the headers of its answer and the status of the node that served it; `None` if
 /// nothing suggests that the node is behind. Fails if the node has applied no entry at all.
 fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<String>, CallFailure> {
+    // Prefer the headers: they describe the read itself, and the status was requested after it.
     let node =
         harmless(served.by.as_deref().or(status.map(|status| status.id.as_str())).unwrap_or("the node"));
     let applied = served.index.or(status.map(|status| status.last_applied));
+    // With nothing applied, every key seems to be missing. A script must not take that for an answer.
     if applied == Some(0) {
         let why = match status {
             Some(status) if status.last_index > 0 => unapplied(0, status),
@@ -125,6 +127,7 @@ fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<
     if status.ready {
         return Ok(None);
     }
+    // A member that is not ready may still have all keys, so warn only if there is a reason to doubt that.
     let why = if applied < status.last_index {
         unapplied(applied, status)
     } else if status.forgetful && !status.joining {

@@ -44,7 +44,7 @@ impl SimulatedCluster {
     /// Counts what the operator begins to do, under this name, and lists it among the events.
     pub(in crate::simulation) fn note_job(&mut self, name: &'static str) {
         *self.struck.entry(name).or_default() += 1;
-        self.event_log.record(self.now_ms, 0, name, [0; 3], format_args!("{name}"));
+        self.event_log.record_named(self.now_ms, name, format_args!("{name}"));
     }
 
     /// Starts a node on a machine that is off, and again whenever a fault ends it. If it ends with an error that names

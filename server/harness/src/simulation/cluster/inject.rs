@@ -21,11 +21,12 @@ impl SimulatedCluster {
         if !self.can_strike(&fault) {
             return;
         }
-        // An old copy counts when the node gets it.
+        // The report counts the faults that really happened. `Restore` only copies the disk now. It is counted in
+        // `Later::Restore`, if the copy does replace the disk.
         if !matches!(fault, SimulatedFault::Restore { .. }) {
             *self.struck.entry(fault.name()).or_default() += 1;
         }
-        self.event_log.record(self.now_ms, 0, fault.name(), [0; 3], format_args!("fault: {fault}"));
+        self.event_log.record_named(self.now_ms, fault.name(), format_args!("fault: {fault}"));
         self.begin_fault(fault);
     }
 

@@ -81,6 +81,7 @@ impl Operator {
         } else {
             "job: copy with an incomplete list"
         });
+        // Build the copies' `--peers`. In a complete list, a member that was not copied gets a machine that stays off.
         let mut peers = Vec::new();
         for &(id, original) in &members {
             if is_complete || disks.contains_key(&id) {
@@ -100,6 +101,7 @@ impl Operator {
             };
             self.start_copy(&mut copies, machine, flags).await;
         }
+        // Copies of a majority can elect their own leader, so they must work as a separate cluster.
         if copies.len() * 2 > members.len() {
             let machines: Vec<usize> = copies.keys().copied().collect();
             while !any_acknowledges_a_write(&machines).await {

@@ -36,7 +36,7 @@ enum Directory {
 }
 
 /// How the operator starts a node during the recovery.
-struct Habit {
+struct StartChoices {
     directory: Directory,
     /// Whether the node gets the flags that it had in the old cluster.
     keeps_flags: bool,
@@ -57,7 +57,7 @@ impl Operator {
         self.note("job: recover carelessly");
         let first = self.draw_member(None);
         let old = self.status_in_the_end(first).await?;
-        // Which cluster a new node enters is open, so nobody reads what they report.
+        // A new node may enter either cluster, so the new nodes report to a separate reference that is never checked.
         self.reference = SharedReference::new(&self.plan);
         let stops_all = self.rng.chance(0.5);
         let mut started = Started::new();
@@ -69,18 +69,19 @@ impl Operator {
             }
         }
         // People repeat a mistake on each machine.
-        let mut habit = self.draw_habit();
+        let mut choices = self.draw_start_choices();
         while !machines.is_empty() {
             let machine = machines.remove(self.rng.below(machines.len() as u64) as usize);
             if self.rng.chance(0.4) {
-                habit = self.draw_habit();
+                choices = self.draw_start_choices();
             }
-            let directory = if machine == first { Directory::Recovered } else { habit.directory };
+            let directory = if machine == first { Directory::Recovered } else { choices.directory };
+            // Only a member that was stopped can be started again on its old directory.
             let is_stopped_member = stops_all && self.members.contains_key(&machine);
             if directory == Directory::Old && !is_stopped_member {
                 continue;
             }
-            let flags = self.draw_flags(machine, first, habit.keeps_flags);
+            let flags = self.draw_flags(machine, first, choices.keeps_flags);
             self.prepare(machine, directory, flags.id, backup).await?;
             self.switch_on(machine, flags.clone(), ANY_CAUSE).await;
             started.insert(machine, (directory, flags));
@@ -98,8 +99,8 @@ impl Operator {
         Ok(())
     }
 
-    fn draw_habit(&mut self) -> Habit {
-        Habit {
+    fn draw_start_choices(&mut self) -> StartChoices {
+        StartChoices {
             directory: *pick(&mut self.rng, &[Directory::Old, Directory::Empty, Directory::Recovered]),
             keeps_flags: self.rng.chance(0.4),
         }

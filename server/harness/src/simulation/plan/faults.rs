@@ -310,6 +310,7 @@ fn draw_links(node: usize, nodes: usize, rng: &mut Rng) -> Vec<(usize, usize)> {
             return vec![if rng.chance(0.5) { (node, other) } else { (other, node) }];
         }
     };
+    // Half of the cuts block both directions. In the others, the group can only receive, or only send.
     let (cuts_outgoing, cuts_incoming) =
         *pick(rng, &[(true, true), (true, true), (true, false), (false, true)]);
     let mut links = Vec::new();
