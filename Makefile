@@ -53,7 +53,7 @@ help: ## List the targets
 	@echo "  MINI_RAFT_DOWNLOADS 0: compile the tools that have binary releases, instead of downloading them"
 	@echo "  MINI_RAFT_CHROMIUM  the browser for the tests (default: the Chromium or Chrome on PATH)"
 	@echo "  CHROMEDRIVER        its driver (default: the chromedriver on PATH)"
-	@echo "  MINI_RAFT_FIREFOX   the Firefox for the tests (default: the one on PATH, if it is no snap)"
+	@echo "  MINI_RAFT_FIREFOX   the Firefox for the tests (default: the one on PATH, unless it is a snap)"
 	@echo "  MINI_RAFT_NO_SKIPS  1: fail if this machine cannot run a test or a check, instead of skipping it, as in CI"
 	@echo "  MINI_RAFT_FULL      1: run the sweeps of the tests at their full length, as \`.ci/run full\` does"
 	@echo "  E2E                 the files in tests/e2e that \`make e2e\` runs (default: all)"
@@ -112,7 +112,7 @@ test-all: ## Test every part, and print how long each took: build, unit, api-tes
 	@scripts/timed.sh $(if $(BUILT),,build) unit api-test wasm-test e2e
 
 .PHONY: unit
-unit: ## Run all Rust tests that need no browser: those of `cargo test`, of the TLA+ model, and of real processes (TESTED=1: without those of `cargo test` and the model)
+unit: ## Run all Rust tests that need no browser: `cargo test`, the TLA+ model, and real processes (TESTED=1: skip the first two)
 	@scripts/setup.sh unit
 	@# Tests of real nodes wait much of the time, so more of them run at once than there are cores.
 	RUST_TEST_THREADS=$${RUST_TEST_THREADS:-$$(($$(getconf _NPROCESSORS_ONLN) + 3))} \
@@ -253,7 +253,7 @@ check-server: ## Play 1,000 simulated clusters of real nodes, and look for one i
 		--seeds $(if $(filter file,$(origin SEEDS)),0..1000,$(SEEDS))
 
 .PHONY: planted
-planted: ## Plant faults in a copy of the server, one at a time, and check that simulated clusters find them (FAULTS="NAME …" for some)
+planted: ## Plant bugs in a copy of the server, one at a time, and check that simulated clusters find them (FAULTS="NAME …" for some)
 	@scripts/setup.sh rust
 	scripts/planted.sh $(FAULTS)
 
@@ -285,7 +285,7 @@ tla: ## Check the model of Raft in docs/tla with TLC, then runs of the library (
 mutants: ## Switch off each rule of Raft in turn, find a seed that shows the effect, and write it to docs/protocol.md
 	@scripts/setup.sh rust
 	cargo run --release --locked -p mini-raft-server -- mutants --format json --output tests/data/mutants.json
-	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test suite every_seed_is_that_of_the_search
+	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test suite every_seed_is_the_one_that_the_search_found
 
 .PHONY: screenshots
 screenshots: ## Take the pictures of docs/images from the built page (dist/)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the HTTP API of running nodes with other programs: Schemathesis, which generates requests from the API's
-# description, clients in Python, and nginx and HAProxy in front of a cluster. The arguments are those of pytest:
+# description, clients in Python, and nginx and HAProxy in front of a cluster. The arguments go to pytest:
 #
 #   scripts/api-test.sh -k nginx
 set -euo pipefail

@@ -1,4 +1,4 @@
-// Compares the speed of the simulator as wasm with that of the native program: events per second in the same run.
+// Compares the speed of the simulator as wasm and as a native program: events per second in the same run.
 //
 //   scripts/bench-sim.mjs NATIVE WASM      the two files that scripts/bench-sim.sh builds
 

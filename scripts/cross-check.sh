@@ -8,8 +8,9 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 [ $# -gt 0 ] || set -- aarch64-apple-darwin x86_64-pc-windows-gnu
 rustup target add "$@"
 
-# Two build scripts compile C, and this machine has no compiler for the targets. Cargo skips that of ring, if its
-# configuration has an entry for ring's native library. That of alloca, which tests use, gets this machine's compiler.
+# Two build scripts compile C, and this machine has no compiler for the targets. Cargo skips ring's script if its
+# configuration has an entry for ring's native library. The script of alloca, which tests use, gets this machine's
+# compiler.
 ring=ring_core_$(sed -n '/^name = "ring"$/{n;s/^version = "\(.*\)"/\1/p;}' Cargo.lock | tr . _)_
 export TARGET_CC=cc TARGET_AR=ar CRATE_CC_NO_DEFAULTS=1
 options=()

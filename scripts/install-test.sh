@@ -26,7 +26,7 @@ try() {
     wasm=$(grep -o 'mini-raft-web-[0-9a-f]*_bg\.wasm' <<<"$page" | head -n 1)
     curl -fsS "$address/$wasm" -o "$folder/wasm"
     if [ "$(head -c 4 "$folder/wasm" | tail -c 3)" != asm ]; then
-        echo "$program serves no page" >&2
+        echo "$program does not serve the page" >&2
         exit 1
     fi
     if ! curl -fsS -H 'Accept-Encoding: gzip' "$address/$wasm" | gunzip | cmp - "$folder/wasm"; then
@@ -63,7 +63,7 @@ GIT_AUTHOR_DATE=2000-01-01T00:00:00Z GIT_COMMITTER_DATE=2000-01-01T00:00:00Z \
 # Cargo does not look for changes in fetched sources, so it would install the program of an earlier test.
 cargo clean --quiet --manifest-path "$repository/Cargo.toml" --target-dir "$target" \
     --package=mini-raft-{server,audit-cli,cli,harness,node,core,course,audit,sim,map,protocol}
-# With QUICK, the page's wasm file is that of `make serve`, which saves minutes.
+# With QUICK, the page's wasm file comes from `make serve`, which saves minutes.
 [ -z "${QUICK:-}" ] || export MINI_RAFT_PAGE_TARGET=$target
 # The programs simulate little here, so their core need not be optimised.
 CARGO_TARGET_DIR=$target cargo install --debug --locked --git "file://$source" --root "$folder" \

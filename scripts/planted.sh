@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Plants faults in a copy of the server, one at a time, and checks that simulated clusters find them.
+# Plants bugs in a copy of the server, one at a time, and checks that simulated clusters find them.
 #
-#   scripts/planted.sh [NAME...]    play the seed of each fault (default: all) in tests/data/planted.txt
+#   scripts/planted.sh [NAME...]    play the seed of each bug (default: all) in tests/data/planted.txt
 #   scripts/planted.sh --apply      only check that the patches apply, for `make lint`
 #
-# A change of the server changes what a seed plays. If a seed no longer finds its fault, the script tries the seeds from
+# A change of the server changes what a seed plays. If a seed no longer finds its bug, the script tries the seeds from
 # 0 on, and writes the first that finds it into the list. It fails if none below 5,000 does (SEARCH=N for another limit).
 #
-# Each patch in tests/planted/ puts one fault into the code, behind a switch. So all of them are compiled together, and
-# MINI_RAFT_PLANTED chooses the one that takes effect. The program that users get has neither the faults nor the switch.
+# Each patch in tests/planted/ puts one bug into the code, behind a switch. So all of them are compiled together, and
+# MINI_RAFT_PLANTED chooses the one that takes effect. The program that users get has neither the bugs nor the switch.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -30,7 +30,7 @@ edit() {
 }
 
 # Copies the tracked files, and applies all patches. The files keep their times, so Cargo reuses the crates that no patch
-# changes. The package of the server gets another name and the node another version, or Cargo would take the faults for
+# changes. The package of the server gets another name and the node another version, or Cargo would take the bugs for
 # the real server.
 plant() {
     rm -rf "$copy"
@@ -46,13 +46,13 @@ plant() {
     edit '/^name = "mini-raft-node"$/{n;s/.*/version = "0.0.0-planted"/;}' "$copy/Cargo.lock"
 }
 
-# The faults and their searches take hundreds of runs, which is worth an optimised build.
+# The bugs and their searches take hundreds of runs, which is worth an optimised build.
 build() {
     cargo build --locked --release --package mini-raft-server-planted --bin mini-raft-planted \
         --manifest-path "$copy/Cargo.toml" --target-dir "$target"
 }
 
-# Prints the first of these seeds in which a simulated cluster with this fault fails, or nothing.
+# Prints the first of these seeds in which a simulated cluster with this bug fails, or nothing.
 first_failure() {
     # The status 1 with a report means a find. Otherwise the program was interrupted, or has failed itself.
     MINI_RAFT_PLANTED=$1 "$program" check --server --seeds "$2" --format json >"$copy/$1.json" 2>"$copy/$1.log" ||
@@ -60,7 +60,7 @@ first_failure() {
     sed -n 's/^ *"seed": \([0-9]*\).*/\1/p' "$copy/$1.json" | sed -n 1p
 }
 
-# Prints the first seed up to $SEARCH that finds this fault, or nothing. Most faults need one or two seeds, so the steps
+# Prints the first seed up to $SEARCH that finds this bug, or nothing. Most bugs need one or two seeds, so the steps
 # begin with one, and grow.
 search() {
     local from=0 step seed=
@@ -72,20 +72,20 @@ search() {
     echo "$seed"
 }
 
-# Prints the seed that the list has for this fault, if it still finds it.
+# Prints the seed that the list has for this bug, if it still finds it.
 replay() {
     local seed
     seed=$(sed -n "s/^$1 //p" "$list")
     [ -z "$seed" ] || first_failure "$1" "$seed"
 }
 
-# Without a fault, the run with this seed must pass, or its failure would say nothing. Many faults share a seed.
+# Without a bug, the run with this seed must pass, or its failure would say nothing. Many bugs share a seed.
 passes() {
     [ -e "$copy/$1.passed" ] || { "$program" check --server --seeds "$1" >"$copy/$1.txt" && touch "$copy/$1.passed"; } ||
-        { echo "seed $1 fails without any planted fault:" >&2 && cat "$copy/$1.txt" >&2 && return 1; }
+        { echo "seed $1 fails without any planted bug:" >&2 && cat "$copy/$1.txt" >&2 && return 1; }
 }
 
-# Finds new seeds for these faults, and writes them into the list. Fails if a fault has none.
+# Finds new seeds for these bugs, and writes them into the list. Fails if a bug has none.
 refresh() {
     local name seed missed=0
     for name in "$@"; do
@@ -112,7 +112,7 @@ main() {
     fi
     for name in "${names[@]}"; do
         if [ ! -f "$root/tests/planted/$name.patch" ]; then
-            echo "there is no fault \"$name\": the names are those of the patches in tests/planted" >&2
+            echo "there is no bug \"$name\": use the name of a patch in tests/planted" >&2
             exit 2
         fi
     done

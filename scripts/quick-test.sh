@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the tests of `make test`, and counts them. Arguments select packages.
 #
-# The Rust tests run even if those of the page fail, or lack a browser or Node.js. The script succeeds only if all tests
+# The Rust tests run even if the page's tests fail, or lack a browser or Node.js. The script succeeds only if all tests
 # have run and passed.
 set -euo pipefail
 
@@ -56,7 +56,7 @@ nodes=$(passed)
 if [ -n "$failed" ]; then echo "FAILED: $failed. See above." >&2; fi
 if [ -z "$can_test_page" ]; then
     [ -n "$failed" ] || echo "The Rust tests passed: $native of \`cargo test\`, and $nodes with real nodes."
-    echo "INCOMPLETE: the tests of the page in Chromium did not run. Mend this, and run \`make test\` again:" >&2
+    echo "INCOMPLETE: the tests of the page in Chromium did not run. Fix this, and run \`make test\` again:" >&2
     sed 's/^setup: //; s/^/  /' "$setup_errors" >&2
 fi
 if [ -n "$failed" ] || [ -z "$can_test_page" ]; then exit 1; fi

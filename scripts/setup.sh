@@ -88,7 +88,7 @@ has_wasm_target() {
     any_exists "$libraries"/libstd-*.rlib
 }
 
-# Installs llvm-profdata and llvm-cov, which read coverage data. Their version must be that of the compiler's LLVM.
+# Installs llvm-profdata and llvm-cov, which read coverage data. Their version must match the compiler's LLVM.
 need_llvm_tools() {
     has_llvm_tools && return
     has rustup || fail "this Rust has no llvm-profdata and llvm-cov, and there is no rustup to add them" \

@@ -32,7 +32,7 @@ export async function throughSlowNetwork(url) {
     browser.end();
   }
 
-  /** Requests are small, so they only get the latency: that of both directions, and first that of the handshake. */
+  /** Requests are small, so they only get the latency of both directions, after the handshake's latency. */
   async function upload(browser, host) {
     const connectedAtMs = performance.now() + ROUND_TRIP_MS;
     for await (const chunk of browser) {

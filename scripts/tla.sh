@@ -60,7 +60,7 @@ check_model() {
         tail -40 "$folder/out.txt" >&2
         fail "the model of Raft is not accepted"
     fi
-    echo "the model of Raft keeps its promises in all its $(states_of "$folder") states"
+    echo "the model of Raft keeps its guarantees in all its $(states_of "$folder") states"
 }
 
 # Checks one run. TLC accepts it if each step leads to exactly one state.

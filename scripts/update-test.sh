@@ -36,7 +36,7 @@ update_from() {
 }
 
 if [ $# -gt 0 ]; then
-    if [ ! -f "$1" ] || [ ! -x "$1" ]; then fail "$1 is no program: name a build of a release (${releases[*]%=*})"; fi
+    if [ ! -f "$1" ] || [ ! -x "$1" ]; then fail "$1 is not a program: name a build of a release (${releases[*]%=*})"; fi
     update_from "$(cd "$(dirname "$1")" && pwd)/$(basename "$1")"
     exit
 fi

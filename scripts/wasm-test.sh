@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the tests of the page's crate as wasm in headless Chromium. The arguments are those of cargo test.
+# Runs the tests of the page's crate as wasm in headless Chromium. The arguments go to cargo test.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

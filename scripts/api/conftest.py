@@ -14,7 +14,7 @@ def pytest_runtest_makereport():
     report = yield
     if report.skipped and os.environ.get("MINI_RAFT_NO_SKIPS") == "1":
         report.outcome = "failed"
-        report.longrepr = f"MINI_RAFT_NO_SKIPS=1 allows no skipped test: {report.longrepr}"
+        report.longrepr = f"MINI_RAFT_NO_SKIPS=1 does not allow skipped tests: {report.longrepr}"
     return report
 
 

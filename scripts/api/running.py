@@ -13,7 +13,7 @@ import requests
 # Maximum time to wait for a condition. It is long, so that tests pass on a busy machine.
 PATIENCE_S = 60
 
-# The main configuration file of nginx, around that of a site. It uses no folders of the system.
+# The main configuration file of nginx, which wraps a site's configuration. It does not use system folders.
 NGINX = """\
 daemon off;
 master_process off;

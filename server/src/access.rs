@@ -101,7 +101,7 @@ impl Access {
         Ok(Http::with(token, self.authorities(nodes, dir)?))
     }
 
-    /// The authorities to trust. Reads those of this machine only if a URL needs them, because that
+    /// The authorities to trust. Reads this machine's authorities only if a URL needs them, because that
     /// takes some milliseconds.
     ///
     /// Empty `nodes` stand for the cluster in `dir`. For URLs, `--ca-file` comes first, then the authority of that
@@ -140,7 +140,7 @@ fn login_in(file: &Path) -> anyhow::Result<Token> {
     };
     let login = text.trim_end_matches(['\r', '\n']);
     if !login.contains(':') || login.contains(char::is_control) {
-        bail!("{} holds no login: write NAME:PASSWORD into it, on one line", file.display());
+        bail!("{} does not contain a login: write NAME:PASSWORD into it, on one line", file.display());
     }
     Ok(Token::of_authorization(&format!("Basic {}", BASE64.encode(login.as_bytes())))?)
 }

@@ -86,9 +86,9 @@ mod tests {
     #[test]
     fn a_trace_is_distinguished_from_a_scenario_however_long_it_is() {
         let trace = "{\"t_us\":0,\"ev\":\"start\"}\n".repeat(limits::TEXT_BYTES / 20);
-        let refused = read_text(trace.as_bytes()).expect_err("it is no scenario");
+        let refused = read_text(trace.as_bytes()).expect_err("it is not a scenario");
         assert!(refused.to_string().starts_with("it is the trace of a run"), "{refused}");
-        let refused = read_text(format!("\u{feff}{trace}").as_bytes()).expect_err("it is no scenario");
+        let refused = read_text(format!("\u{feff}{trace}").as_bytes()).expect_err("it is not a scenario");
         assert!(refused.to_string().starts_with("it is the trace of a run"), "{refused}");
     }
 

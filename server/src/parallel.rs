@@ -16,7 +16,7 @@ pub(crate) fn jobs(given: Option<NonZeroUsize>) -> usize {
 /// Calls `work` with each number on `jobs` threads. Runs begin in the order of their numbers, and `collect` receives
 /// each number with its result in the order in which they end.
 ///
-/// A thread begins no further run once `collect` has returned, or `is_stopped` holds.
+/// A thread does not begin another run once `collect` has returned, or `is_stopped` holds.
 pub(crate) fn run<T: Send, R>(
     numbers: Range<u64>,
     jobs: usize,

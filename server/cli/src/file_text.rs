@@ -12,7 +12,7 @@ const BYTE_ORDER_MARK: char = '\u{feff}';
 /// The text of a file in UTF-8 or UTF-16, without a byte-order mark.
 ///
 /// # Errors
-/// Says what the file is instead, and how to mend it.
+/// Says what the file is instead, and how to fix it.
 pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, String> {
     match decode_utf16(bytes) {
         Some(text) => Ok(Cow::Owned(text)),

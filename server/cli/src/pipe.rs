@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reader_that_goes_away_is_no_error() {
+    fn a_reader_that_goes_away_is_not_an_error() {
         let mut stream = UntilClosed::new(Closing(4));
         for _ in 0..3 {
             stream.write_all(b"abc").expect("no error");

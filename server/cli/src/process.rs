@@ -91,7 +91,7 @@ mod tests {
         signal: fn(&OsProcess, Signal) -> io::Result<bool>,
     }
 
-    /// That of this system, and that of macOS.
+    /// The implementations for this system and for macOS.
     const SYSTEMS: [System; 2] = [
         System { started: system::started, is_running: OsProcess::is_running, signal: OsProcess::signal },
         System { started: posix::started, is_running: posix::is_running, signal: posix::signal },

@@ -92,12 +92,12 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 fn destination_of(file: &Path) -> anyhow::Result<PathBuf> {
     ensure!(file.as_os_str() != "-", "a backup cannot go to standard output: name a file");
     let is_possible = !file.exists() || file.is_file();
-    ensure!(is_possible, "{} is no regular file: name a file for the backup", file.display());
+    ensure!(is_possible, "{} is not a regular file: name a file for the backup", file.display());
     if file.exists() {
         let head = head_of(file).with_context(|| format!("cannot read {}", file.display()))?;
         ensure!(
             head.is_empty() || is_backup(&head),
-            "{} exists and is no backup: name another file, or delete this one",
+            "{} exists and is not a backup: name another file, or delete this one",
             file.display()
         );
     }

@@ -31,7 +31,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     if args.shell == Shell::Bash {
         // Two parts of clap_complete name a program with a hyphen differently (clap issue 6421), so that nothing is
         // completed after a subcommand.
-        let text = String::from_utf8(script).context("the completions are no text")?;
+        let text = String::from_utf8(script).context("the completions are not UTF-8")?;
         script = text.replace("mini__subcmd__raft", "mini__raft").into_bytes();
     }
     pipe::bytes_to_stdout(&script)?;

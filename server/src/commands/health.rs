@@ -56,13 +56,13 @@ pub(crate) struct Args {
     format: OutputFormat,
 }
 
-/// Checks the nodes at `--url`, or else those of the cluster in `MINI_RAFT_DIR`, or else the node on the default
+/// Checks the nodes at `--url`, or else the nodes of the cluster in `MINI_RAFT_DIR`, or else the node on the default
 /// port.
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let dir = std::env::var_os("MINI_RAFT_DIR").map(PathBuf::from);
     let manifest = match &dir {
         Some(dir) if args.url.is_empty() => {
-            Some(Manifest::load(dir).context("MINI_RAFT_DIR names no cluster")?)
+            Some(Manifest::load(dir).context("MINI_RAFT_DIR does not name a cluster")?)
         }
         _ => None,
     };
@@ -128,7 +128,7 @@ async fn failure_of(http: &Http, url: &NodeUrl, args: &Args) -> Option<String> {
     let path = if args.ready { "/readyz" } else { "/livez" };
     match http.ask(url, &ApiRequest::get(path.to_owned()), args.timeout).await {
         Ok(reply) if reply.status.is_success() && reply.body.trim_ascii() == b"ok" => None,
-        Ok(reply) if reply.status.is_success() => Some(format!("{url} is no node of mini-raft")),
+        Ok(reply) if reply.status.is_success() => Some(format!("{url} is not a node of mini-raft")),
         Ok(reply) => Some(format!("{url}{path} answers {}: {}", reply.status, first_line(&reply.body))),
         Err(why) => Some(why),
     }

@@ -193,7 +193,7 @@ fn about_survivor(survivor: &Survivor) -> Vec<String> {
     ));
     let warning = match role {
         SurvivorRole::Voter => None,
-        SurvivorRole::NonVoter => Some(format!("{node} was no voter, so it may lack many writes")),
+        SurvivorRole::NonVoter => Some(format!("{node} was not a voter, so it may lack many writes")),
         SurvivorRole::Forgetful => {
             Some(format!("{node} had lost an earlier disk, so it may lack many writes"))
         }

@@ -126,7 +126,7 @@ pub(crate) fn this_program() -> anyhow::Result<PathBuf> {
     std::env::current_exe().context("cannot find this program itself")
 }
 
-/// Prints an error, if there is one, and returns the exit code. It is never that of a wrong command line.
+/// Prints an error, if there is one, and returns the exit code. It is never the code for a wrong command line.
 fn or_failed(result: anyhow::Result<()>) -> anyhow::Result<ExitCode> {
     if let Err(error) = result {
         error_output::tell(&format!("{error:#}"), FAILED);
@@ -204,8 +204,8 @@ fn with_damage_warning(error: anyhow::Error, cluster: &LocalCluster) -> anyhow::
     }
     anyhow::anyhow!(
         "{error:#}\nThe data of {damaged} of {} nodes is damaged. Do not empty their directories: a node with an empty \
-         directory does not vote until a majority admits it, and the remaining nodes are no majority. Keep copies of \
-         the damaged directories, and run `mini-raft inspect` to see what is wrong. If the data cannot be repaired, \
+         directory does not vote until a majority admits it, and the remaining nodes are not a majority. Keep copies \
+         of the damaged directories, and run `mini-raft inspect` to see what is wrong. If the data cannot be repaired, \
          `mini-raft recover` makes a new cluster from an undamaged directory or from a backup, as docs/operations.md \
          says under \"If a majority of the disks is lost\".",
         nodes.len()

@@ -49,7 +49,7 @@ enum Sink {
 }
 
 impl OutputFile {
-    /// Checks that the file can be written, and is none of the files `in_use`: the command's inputs and other outputs.
+    /// Checks that the file can be written, and is not among the files `in_use`: the command's inputs and other outputs.
     /// A node's data directory among them stands for all its files.
     pub(crate) fn open(name: &Path, content: Content, in_use: &[PathBuf]) -> anyhow::Result<OutputFile> {
         let mut output = OutputFile::new(name, content, Sink::Draft(None));

@@ -14,7 +14,7 @@ fn random_runs() -> u64 {
     short_or_full(15, 60)
 }
 
-/// What the wire refuses as impossible, no run of the simulator says: neither those of the library nor random ones.
+/// The wire format accepts every message that the simulator sends, in the library's scenarios and in random ones.
 /// Runs that leave out a rule of the paper are left out, as they say what they like.
 #[test]
 fn every_simulated_message_fits_the_wire_format() {

@@ -186,9 +186,9 @@ async fn a_full_store_is_not_asked_again() {
     assert!(matches!(written, Err(CallFailure::Unknown(_))), "{written:?}");
 }
 
-/// A web server, or that of `mini-raft lab`, answers 200 or 404 to everything.
+/// A web server, such as `mini-raft lab`, answers 200 or 404 to everything.
 #[tokio::test]
-async fn an_answer_from_another_program_is_no_result() {
+async fn an_answer_from_another_program_is_not_a_result() {
     let lab = Act::Answer(404, vec![], r#"{"code":"not_found","outcome":"not_applied"}"#.to_owned());
     for act in [stranger(200), stranger(404), lab] {
         let (url, of_stranger) = fake(vec![act]).await;
@@ -198,7 +198,7 @@ async fn an_answer_from_another_program_is_no_result() {
         let deleted = client.delete("a", &WriteCondition::Always).await.map(drop);
         let listed = client.list("", 1, None).await.map(drop);
         for result in [read, written, deleted, listed] {
-            let failure = result.expect_err("it is no node");
+            let failure = result.expect_err("it is not a node");
             assert!(failure.to_string().contains("is not the answer of a node"), "{failure}");
             assert!(matches!(failure, CallFailure::Refused(_)), "{failure:?}");
         }
@@ -247,7 +247,7 @@ async fn a_refusal_is_final() {
 }
 
 #[tokio::test]
-async fn a_condition_that_is_not_true_and_a_missing_key_are_no_failures() {
+async fn a_condition_that_is_not_true_and_a_missing_key_are_not_failures() {
     let (node, of_node) = fake(vec![problem(412, "precondition_failed", "not_applied")]).await;
     let mut client = client(&[&node], LONG);
     let unchanged = WriteCondition::Unchanged("\"3\"".to_owned());
@@ -282,7 +282,7 @@ async fn a_change_of_the_members_waits_for_the_one_before() {
 }
 
 #[tokio::test]
-async fn values_that_are_no_text_come_back_as_they_were() {
+async fn values_that_are_not_text_come_back_as_they_were() {
     let items = r#"{"items":[{"key":"a","value":"é","mod_index":1},{"key":"b","value_base64":"/wA=","mod_index":2}],"next_cursor":"b"}"#;
     let (node, of_node) = fake(vec![ok(items)]).await;
     let page = client(&[&node], LONG).list("p/", 2, Some("x y")).await.expect("an answer");

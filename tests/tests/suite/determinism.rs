@@ -15,7 +15,7 @@ use mini_raft_tests::short_or_full;
 const HASHES: &str = "tests/data/trace_hashes.json";
 
 #[test]
-fn traces_are_those_of_the_committed_file() {
+fn traces_match_the_committed_file() {
     let found: BTreeMap<&str, String> = scenario::library()
         .iter()
         .map(|builtin| (builtin.stem, fingerprint(&builtin.scenario()).hash_digits()))

@@ -3,7 +3,7 @@
 use mini_raft_core::play::play;
 use mini_raft_core::scenario::Scenario;
 
-/// What the scenario expects comes true, and no law of Raft is broken but as it says.
+/// The scenario's expectations are met, and it violates only the guarantees that it expects to violate.
 #[test]
 fn saved_run_a_run_with_2_crashes() {
     let scenario = Scenario::from_json(SCENARIO).expect("the page saved it");

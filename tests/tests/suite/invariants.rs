@@ -44,7 +44,7 @@ fn order_of_indexes(node: &Node<Switchable>) -> Option<String> {
     (!indexes.is_sorted()).then(|| format!("compacted, snapshot, applied, committed, last: {indexes:?}"))
 }
 
-/// Checks the configuration of a leader. It is the latest one in the log, or that of the snapshot. A leader begins the
+/// Checks the configuration of a leader. It is the latest one in the log, or the snapshot's. A leader begins the
 /// next configuration only after the one before is committed, and every majority of one must overlap with every
 /// majority of the other.
 fn change_of_configuration(node: &Node<Switchable>, led: &mut Led, changes: &mut u64) -> Option<String> {

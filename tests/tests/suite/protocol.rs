@@ -82,7 +82,7 @@ fn every_script_and_scenario_beside_a_switch_notices_when_its_rule_is_left_out()
 
 /// The seeds in the table equal those that the search found.
 #[test]
-fn every_seed_is_that_of_the_search() {
+fn every_seed_is_the_one_that_the_search_found() {
     let found = mutants::rows();
     let seed_of = |row: &Row| {
         let found = found.iter().find(|found| row.switch.as_ref() == Some(&found.rule));

@@ -46,7 +46,7 @@ fn names_are_unique_and_sheets_come_after_lessons() {
     assert!(sheets().iter().all(|(stem, sheet)| {
         sheet.after <= library().len() && library()[sheet.after - 1].stem[..2] == stem[..2]
     }));
-    assert!(builtin("05_questions").is_none(), "a sheet is no lesson");
+    assert!(builtin("05_questions").is_none(), "a sheet is not a lesson");
 }
 
 /// What the sheets explain is what their runs show.

@@ -70,7 +70,7 @@ scenarios! { LIBRARY, "scenarios":
     paper_figure8_e,
 }
 
-scenarios! { LAWS, "tests/scenarios":
+scenarios! { TEST_SCENARIOS, "tests/scenarios":
     election_single_leader_stable,
     election_after_leader_isolated,
     election_churn_seven_nodes,
@@ -133,7 +133,7 @@ fn a_redirected_client_does_not_loop_forever() {
 }
 
 fn json_of(stem: &str) -> &'static str {
-    let found = LIBRARY.iter().chain(LAWS).find(|(name, _)| *name == stem);
+    let found = LIBRARY.iter().chain(TEST_SCENARIOS).find(|(name, _)| *name == stem);
     found.expect("it is listed").1
 }
 
@@ -149,8 +149,8 @@ fn every_file_is_in_the_library_and_played() {
 /// Every file of `tests/scenarios/` has a test here, and expectations.
 #[test]
 fn every_test_scenario_is_played_and_expects_something() {
-    assert_eq!(stems_in("tests/scenarios"), played(LAWS));
-    for (stem, json) in LAWS {
+    assert_eq!(stems_in("tests/scenarios"), played(TEST_SCENARIOS));
+    for (stem, json) in TEST_SCENARIOS {
         let scenario = Scenario::from_json(json).unwrap_or_else(|mistakes| panic!("{stem}: {mistakes}"));
         assert!(scenario.expect.len() > 1, "{stem}");
     }

@@ -1,4 +1,4 @@
-//! Checks what the page's folders promise: imports point one way, and a panel has one name everywhere.
+//! Checks the structure of the page's folders: imports point one way, and a panel has one name everywhere.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Windows runs no real nodes. The processes in a cluster's directory are those of another system, such as WSL.
+//! Real nodes do not run on Windows. The processes in a cluster's directory belong to another system, such as WSL.
 
 use std::io;
 

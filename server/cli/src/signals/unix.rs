@@ -11,7 +11,7 @@ use super::EndSignal;
 pub fn ignores_hangup() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     match status.lines().find_map(|line| line.strip_prefix("SigIgn:")) {
-        // The lowest bit is that of SIGHUP.
+        // The lowest bit stands for SIGHUP.
         Some(mask) => u128::from_str_radix(mask.trim(), 16).is_ok_and(|mask| mask & 1 == 1),
         // `sigaction` would need unsafe code. But a child inherits what is ignored.
         None => {

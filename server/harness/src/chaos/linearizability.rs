@@ -1,6 +1,6 @@
 //! Is there an order of all operations on a key that explains what every client saw (Herlihy and Wing, 1990)?
 //!
-//! The search is that of the core's checks. Keys are independent of each other, so each is judged alone.
+//! It uses the same search as the core's checks. Keys are independent of each other, so each is judged alone.
 
 use mini_raft_protocol::Term;
 use mini_raft_protocol::time::Micros;

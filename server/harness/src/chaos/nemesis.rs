@@ -208,7 +208,7 @@ impl ChaosFault {
 /// Checks that the links of every node can be cut.
 ///
 /// # Errors
-/// If those of a node cannot; the error says which node, and what to do.
+/// If a node cannot cut its links; the error says which node, and what to do.
 pub async fn can_cut_links(cluster: &LocalCluster, http: &Http) -> anyhow::Result<()> {
     for node in cluster.nodes() {
         post_chaos(cluster, http, &node.id, "heal", &json!({})).await?;

@@ -79,7 +79,7 @@ pub struct Judged {
     pub undecided: Vec<String>,
 }
 
-/// What was found in the end of the keys that were written once.
+/// The result of reading back, after the run, the keys that were written once.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ReadBack {
     /// How many writes were acknowledged.

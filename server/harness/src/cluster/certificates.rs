@@ -75,7 +75,7 @@ fn new_key() -> anyhow::Result<KeyPair> {
     Ok(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?)
 }
 
-/// The parameters of the certificate with which a cluster's authority signs those of its nodes.
+/// The parameters of the certificate with which a cluster's authority signs its nodes' certificates.
 fn authority(cluster: &str) -> anyhow::Result<CertificateParams> {
     let mut params = valid_for(AUTHORITY_DAYS, &format!("Mini-Raft cluster {cluster}"), &[])?;
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));

@@ -412,7 +412,7 @@ fn make_secret(path: &Path) -> anyhow::Result<()> {
 
 fn random_hex(bytes: usize) -> anyhow::Result<String> {
     let mut random = vec![0; bytes];
-    getrandom::fill(&mut random).context("the system gives no random bytes")?;
+    getrandom::fill(&mut random).context("cannot get random bytes from the system")?;
     Ok(HEXLOWER.encode(&random))
 }
 

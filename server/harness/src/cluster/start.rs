@@ -101,7 +101,7 @@ impl StartDeadline {
 struct Attempt {
     started: Vec<String>,
     failed: Vec<Failed>,
-    /// Whether the nodes with their data are no majority. Then they keep running, and serve stale reads.
+    /// Whether the nodes with their data are not a majority. Then they keep running, and serve stale reads.
     has_lost_majority: bool,
 }
 
@@ -120,7 +120,7 @@ impl LocalCluster {
     /// majority.
     ///
     /// # Errors
-    /// If the other nodes are no majority, or if no leader is ready in time. The nodes that were started are killed
+    /// If the other nodes are not a majority, or if no leader is ready in time. The nodes that were started are killed
     /// then, except if most disks are lost: the keys of the others can still be copied.
     pub async fn start(
         &mut self,
@@ -205,7 +205,7 @@ impl LocalCluster {
             if !is_down && late.is_empty() {
                 return Ok(view);
             }
-            // At first, it is no news that a node does not answer.
+            // At first, it is normal that a node does not answer.
             if let Some(Failed { id, why }) = late.first()
                 && began.elapsed() >= ANSWER_TIMEOUT
             {
@@ -361,7 +361,7 @@ fn free_ports(count: u16) -> anyhow::Result<Vec<u16>> {
             return ports.collect::<Result<_, _>>().context("there are no free ports");
         }
         let mut random = [0; 2];
-        getrandom::fill(&mut random).context("the system gives no random bytes")?;
+        getrandom::fill(&mut random).context("cannot get random bytes from the system")?;
         let port = FREE_PORT_MIN + u16::from_le_bytes(random) % (FREE_PORT_MAX - FREE_PORT_MIN);
         if let Ok(listener) = TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
             listeners.push(listener);

@@ -62,12 +62,12 @@ pub(super) struct SimulatedCluster {
     orders: mpsc::UnboundedReceiver<Order>,
     /// One for each machine.
     nodes: Vec<SimulatedNode>,
-    /// What happens later: by time, and then in the order in which it was scheduled.
+    /// The scheduled events: by time, and then in the order in which they were scheduled.
     agenda: BTreeMap<(u64, u64), Later>,
     scheduled_count: u64,
     /// How often each kind of fault has struck.
     pub(super) struck: BTreeMap<&'static str, u64>,
-    /// What must not happen, but did.
+    /// The problems found so far. Any of them fails the run.
     pub(super) problems: Vec<String>,
 }
 
@@ -96,7 +96,7 @@ struct SimulatedNode {
     pending_fault: Option<PendingFault>,
     /// How long the process stays away when it has ended.
     away_ms: u64,
-    /// The reasons for which the others may refuse its disk, if it has lost one. Any other refusal is a fault.
+    /// The reasons for which the others may refuse its disk, if it has lost one. Any other refusal is a bug.
     refusals: &'static [&'static str],
     /// The copy of its disk that it gets back.
     copy: Option<MemoryDisk>,
@@ -169,7 +169,7 @@ enum Later {
     TriggerPendingFault(usize),
     Start(usize),
     Resume(usize),
-    Mend(Vec<(usize, usize)>, Disturbance),
+    RepairLinks(Vec<(usize, usize)>, Disturbance),
     MakeRoom(usize),
     SpeedUp(usize),
     Relieve(usize),
@@ -286,9 +286,9 @@ impl SimulatedCluster {
             Later::TriggerPendingFault(node) => self.trigger_pending_fault(node),
             Later::Start(node) => self.start_node(node),
             Later::Resume(node) => self.nodes[node].is_paused = false,
-            Later::Mend(links, fault) => {
+            Later::RepairLinks(links, fault) => {
                 for (from, to) in links {
-                    self.network.mend(from as MachineId, to as MachineId, fault);
+                    self.network.repair(from as MachineId, to as MachineId, fault);
                 }
             }
             Later::MakeRoom(node) => self.nodes[node].set_full(false),
@@ -453,11 +453,11 @@ impl SimulatedCluster {
 
     /// Ends all faults. Nodes that are down start soon.
     pub(super) fn end_faults(&mut self) {
-        // Events that would begin a fault are dropped, and those that end one happen now. `heal` mends all links.
+        // Events that would begin a fault are dropped, and those that end one happen now. `heal` repairs all links.
         let waiting = std::mem::take(&mut self.agenda);
         for later in waiting.into_values() {
             match later {
-                Later::ScheduledFault(_) | Later::Mend(..) | Later::Reset { .. } => {}
+                Later::ScheduledFault(_) | Later::RepairLinks(..) | Later::Reset { .. } => {}
                 Later::PrepareRestore(..) | Later::Restore(..) => {}
                 later => self.schedule_in(0, later),
             }
@@ -505,6 +505,6 @@ impl SimulatedCluster {
 
 fn new_disk() -> MemoryDisk {
     let disk = MemoryDisk::new();
-    disk.keep_no_log();
+    disk.disable_log();
     disk
 }

@@ -74,7 +74,7 @@ struct DiskState {
     /// Whether bytes need new space when they are overwritten.
     writes_elsewhere: bool,
     log: Vec<Arc<str>>,
-    keeps_no_log: bool,
+    is_log_disabled: bool,
 }
 
 #[derive(Clone)]
@@ -159,9 +159,9 @@ impl MemoryDisk {
         self.state().full = is_full;
     }
 
-    /// Keeps no list of operations from now on.
-    pub fn keep_no_log(&self) {
-        self.state().keeps_no_log = true;
+    /// Stops recording the list of operations.
+    pub fn disable_log(&self) {
+        self.state().is_log_disabled = true;
     }
 
     /// Frees space on a full disk.
@@ -304,7 +304,7 @@ impl DiskState {
     fn begin(&mut self, what: Arguments<'_>, needs_room: bool) -> io::Result<Option<Failure>> {
         let failure = self.failure.filter(|(at, _)| *at == self.operations).map(|(_, failure)| failure);
         self.operations += 1;
-        if !self.keeps_no_log {
+        if !self.is_log_disabled {
             self.log.push(what.to_string().into());
         }
         match failure {

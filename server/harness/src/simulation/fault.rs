@@ -107,7 +107,7 @@ pub enum SimulatedFault {
         entry_ms: u64,
         for_ms: u64,
     },
-    /// Whoever leads cannot finish the writes that it has begun, so it must not say that they had no effect.
+    /// The leader cannot finish the writes that it has begun, so it must not say that they had no effect.
     Stall {
         /// What holds them up.
         cause: StallCause,

@@ -156,7 +156,7 @@ pub(super) fn header<'a>(answer: &'a Response<Bytes>, name: &str) -> Option<&'a 
     answer.headers().get(name)?.to_str().ok()
 }
 
-/// The body of this answer as JSON; null if it is none.
+/// The body of this answer as JSON; null if it is not JSON.
 pub(super) fn json_of(answer: &Response<Bytes>) -> Value {
     serde_json::from_slice(answer.body()).unwrap_or_default()
 }

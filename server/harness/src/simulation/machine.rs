@@ -266,7 +266,7 @@ impl<T: Send + 'static> SimulatedProcess<T> {
 impl<T> Drop for SimulatedProcess<T> {
     fn drop(&mut self) {
         let runtime = self.runtime.take();
-        // What the tasks do while they are dropped is their end, and no failure.
+        // The process is ending, so nothing that its tasks do while they are dropped counts as a failure.
         let _ = catch_unwind(AssertUnwindSafe(|| platform::on(self.host.clone(), || drop(runtime))));
     }
 }

@@ -25,7 +25,7 @@
 //!
 //! # Design
 //! The nodes run on tokio, whose clock can stand still. What else they ask of the system is in
-//! [`mini_raft_node::platform`]. The code between it and the core is that of real nodes, with hyper's connections and
+//! [`mini_raft_node::platform`]. Between it and the core runs the real nodes' code, with hyper's connections and
 //! axum's router.
 //!
 //! The core's simulator keeps its own driver and state machine, because they do another job: a world is a value that the

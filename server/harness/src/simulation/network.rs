@@ -2,7 +2,7 @@
 //!
 //! Bytes arrive in order, some milliseconds after they were sent. What does not get through is sent again and again, as
 //! TCP does, until the sender has waited for too long. A machine without power says nothing; one whose process has ended
-//! refuses new connections, and resets those of the process.
+//! refuses new connections, and resets the process's open ones.
 //!
 //! How long bytes travel depends only on the seed, the connection and their position in it. So it does not matter in which
 //! order the tasks of one process send them.
@@ -164,7 +164,7 @@ impl MemoryNetwork {
     }
 
     /// Ends one fault of a link. Its other faults go on.
-    pub(super) fn mend(&self, from: MachineId, to: MachineId, fault: Disturbance) {
+    pub(super) fn repair(&self, from: MachineId, to: MachineId, fault: Disturbance) {
         if let Some(faults) = self.state().links.get_mut(&(from, to))
             && let Some(position) = faults.iter().position(|other| *other == fault)
         {
@@ -172,7 +172,7 @@ impl MemoryNetwork {
         }
     }
 
-    /// Mends all links.
+    /// Repairs all links.
     pub(super) fn heal(&self) {
         self.state().links.clear();
     }

@@ -31,7 +31,7 @@ pub(super) struct SharedReference(Arc<Mutex<Reference>>);
 #[derive(Debug)]
 pub(super) struct Reference {
     pub(super) store: ReferenceStore,
-    /// What must not happen, but did.
+    /// The problems found so far. Any of them fails the run.
     pub(super) problems: Vec<String>,
     /// The keys for which a request came again after the limits of this run let the cluster forget it.
     pub(super) repeated_too_late: BTreeSet<String>,
@@ -66,7 +66,7 @@ pub(super) struct Reference {
 pub(super) struct ProcessProgress {
     /// The last entry that it has applied. Snapshots do not count.
     pub(super) applied: u64,
-    /// The last entry that it takes for older than itself.
+    /// The last entry that it treats as written before it started.
     pub(super) backlog_end: u64,
 }
 

@@ -290,7 +290,7 @@ mod tests {
 
     /// The followers commit entries that the leader's slow disk lacks. A refusal would be a problem of the run.
     #[test]
-    fn a_leader_that_loses_its_power_behind_its_followers_is_no_old_copy() {
+    fn a_leader_that_loses_its_power_behind_its_followers_is_not_an_old_copy() {
         for node in 0..3 {
             let slow = SimulatedFault::SlowDisk { node, speed: (800, 900), for_ms: 1000 };
             let (nodes, loss) = (vec![node], Loss::All);

@@ -18,7 +18,7 @@ use super::plain::PREFIXES;
 use super::plan::{SimulationPlan, pick};
 use super::reference::{Change, Reference, SharedReference};
 
-/// What a watcher wants to see next. Clones are the same one.
+/// A watcher's position in the stream of changes. Clones share it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SharedPosition(Arc<Mutex<Position>>);
 
@@ -41,9 +41,9 @@ pub(super) struct Watcher {
 #[derive(Clone, Copy, Debug)]
 struct Stream {
     node: MachineId,
-    /// Whether the watcher has named an index that the log did not have, or an id that is no index.
+    /// Whether the watcher has named an index that the log did not have, or an id that is not an index.
     is_foreign: bool,
-    /// Whether the watcher has named no index.
+    /// Whether the watcher did not name an index.
     wants_only_new: bool,
     /// `None` if the node started during the request, so that either of two processes may have answered.
     source: Option<Source>,

@@ -40,7 +40,7 @@ Examples:
   mini-raft demo --auto --format json
 
 Exit status:
-  0    everything happened as Raft promises
+  0    everything happened as Raft guarantees
   1    something did not, or the demo could not run
   2    the command line is wrong
   130  ended by Ctrl-C")]

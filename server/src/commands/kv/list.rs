@@ -87,7 +87,7 @@ async fn read(
         let page = client.list_with(prefix, left.min(PAGE_ITEMS_MAX), cursor.as_deref(), consistency).await?;
         items.extend(page.items);
         cursor = page.next_cursor;
-        // A page that names no index counts as the furthest behind.
+        // A page without an index counts as the furthest behind.
         let served = oldest.filter(|oldest| oldest.index <= page.served.index).unwrap_or(page.served);
         if cursor.is_none() || items.len() as u64 >= limit {
             items.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
@@ -101,7 +101,7 @@ async fn read(
 }
 
 fn bytes_of(item: &KeyItem) -> anyhow::Result<Vec<u8>> {
-    item.bytes().with_context(|| format!("the answer holds no value for the key {:?}", item.key))
+    item.bytes().with_context(|| format!("the answer does not contain a value for the key {:?}", item.key))
 }
 
 fn as_json(items: &[KeyItem]) -> anyhow::Result<String> {

@@ -66,7 +66,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     );
     let text = decode(&bytes).map_err(|cause| anyhow!("cannot read {name}: {cause}"))?;
     let pairs = pairs_in(&text).with_context(|| {
-        format!("{name} is no output of `mini-raft list --format json`, nothing was written")
+        format!("{name} is not the output of `mini-raft list --format json`, nothing was written")
     })?;
     let count = pairs.len();
     let mut client = args.asked.client()?;
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn a_no_break_space_is_named_with_its_position() {
-        let refused = pairs_in("[\n{\"key\":\"ä\",\u{a0}\"value\":\"1\"}]").expect_err("it is no JSON");
+        let refused = pairs_in("[\n{\"key\":\"ä\",\u{a0}\"value\":\"1\"}]").expect_err("it is not JSON");
         assert!(refused.to_string().starts_with("line 2, column 12: this is a no-break space"), "{refused}");
     }
 }

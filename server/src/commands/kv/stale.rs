@@ -133,7 +133,7 @@ fn warning_about(served: &Served, status: Option<&NodeStatus>) -> Result<Option<
     } else if status.forgetful && !status.joining {
         format!("it has lost its disk, and has got the log back up to entry {applied}")
     } else if status.leader.is_none() {
-        format!("it knows no leader, and other nodes may have entries after its last one, {applied}")
+        format!("it does not know a leader, and other nodes may have entries after its last one, {applied}")
     } else {
         return Ok(None);
     };

@@ -37,7 +37,7 @@ struct Roles {
 }
 
 impl Roles {
-    /// Counts the nodes by role. Those that are no members count as `outside`, whatever role they report.
+    /// Counts the nodes by role. Those that are not members count as `outside`, whatever role they report.
     fn of(view: &ClusterView) -> Roles {
         let mut roles = Roles::default();
         for node in &view.nodes {
@@ -243,7 +243,7 @@ fn short_term(term: u64) -> String {
     if digits.len() <= width { digits } else { brief(term, width) }
 }
 
-/// An index in at most `width` characters. Those of a recovered cluster are so large that their first digits never
+/// An index in at most `width` characters. A recovered cluster's indexes are so large that their first digits never
 /// change, so they show their last ones.
 fn short_index(index: u64, width: usize) -> String {
     const RECOVERED_MIN: u64 = 1 << 40;

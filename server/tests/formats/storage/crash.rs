@@ -225,7 +225,7 @@ fn a_first_start_uses_an_empty_log_folder_wherever_it_is_interrupted() {
     let (whole, life) = (with_folder(), life(0, 5));
     let first = whole.operations();
     live(&whole, &life);
-    open(&whole.after_kill()).expect("an empty folder is no damage");
+    open(&whole.after_kill()).expect("an empty folder is not damage");
     for operation in first..whole.operations() {
         assert!(!whole.done(operation).contains("log.new"));
         let disk = with_folder();

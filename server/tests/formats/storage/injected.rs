@@ -60,18 +60,17 @@ fn a_full_disk_is_recognized_and_short_writes_are_completed() {
 fn faults_come_and_go_with_their_file() {
     let dir = tempfile::tempdir().expect("a directory");
     let (data, file) = (dir.path().join("data"), dir.path().join("faults.json"));
-    let faults = Arc::new(Faults::from_file(&file).expect("no file is no fault"));
+    let faults = Arc::new(Faults::from_file(&file).expect("a missing file injects nothing"));
     let (mut storage, _) = Storage::open(&data, &identity(), with(&faults)).expect("a new directory");
     let json = r#"[{ "operation": "create", "file": "state", "skip": 1, "times": 1, "error": "full" }]"#;
     fs::write(&file, json).expect("it can be written");
     let results: Vec<bool> = (0..3).map(|_| storage.confirm_first_disk(&[]).is_ok()).collect();
     assert_eq!(results, [true, false, true]);
     fs::write(&file, json).expect("it can be written");
-    storage.confirm_first_disk(&[]).expect("the same text again is no new fault");
+    storage.confirm_first_disk(&[]).expect("the same text again is not a new fault");
     fs::remove_file(&file).expect("it can be removed");
-    storage.confirm_first_disk(&[]).expect("no file is no fault");
+    storage.confirm_first_disk(&[]).expect("a missing file injects nothing");
     fs::write(&file, "nonsense").expect("it can be written");
-    let error =
-        storage.confirm_first_disk(&[]).expect_err("a bad file is no disk without faults").to_string();
+    let error = storage.confirm_first_disk(&[]).expect_err("a bad file must not be ignored").to_string();
     assert!(error.contains("faults.json"), "{error}");
 }

@@ -137,9 +137,9 @@ fn inspect_lists_all_that_is_wrong() {
     assert!(text(&output.stdout).contains("not known, nor the vote"), "{}", text(&output.stdout));
 }
 
-/// If the path is no data directory, the command exits with code 2 and changes nothing.
+/// If the path is not a data directory, the command exits with code 2 and changes nothing.
 #[test]
-fn inspect_refuses_what_is_no_data_directory() {
+fn inspect_refuses_a_path_that_is_not_a_data_directory() {
     let dir = tempfile::tempdir().expect("a directory");
     fs::write(dir.path().join("thesis.tex"), "text").expect("it can be written");
     for path in [dir.path().to_owned(), dir.path().join("none"), dir.path().join("thesis.tex")] {

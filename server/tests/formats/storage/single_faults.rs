@@ -109,7 +109,7 @@ fn a_bit_flip_inside_the_log_is_refused_with_its_offset() {
 /// Fault 10: a flipped bit in the last record is refused, too, although nothing follows the record and `state.json`
 /// does not know it.
 #[test]
-fn a_bit_flip_in_the_last_record_is_no_torn_record() {
+fn a_bit_flip_in_the_last_record_is_not_a_torn_record() {
     let disk = with_six_entries(false);
     let flipped = offset_of(&disk, "value 6");
     disk.change(LOG, |bytes| bytes[flipped] ^= 4);
@@ -303,7 +303,7 @@ fn acknowledgements_of_peers_are_saved_with_the_next_state_file() {
 /// Segments that snapshots have replaced are removed, even if the node is always busy. The log since the previous
 /// snapshot stays.
 #[test]
-fn a_busy_node_keeps_no_log_for_ever() {
+fn a_busy_node_does_not_keep_its_log_for_ever() {
     let disk = MemoryDisk::new();
     let (mut storage, _) = open(&disk).expect("the disk is new");
     let mut segments_max = 0;

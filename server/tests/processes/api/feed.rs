@@ -19,7 +19,7 @@ fn next_item(feed: &mut FeedSubscription) -> FeedItem {
 fn line(feed: &mut FeedSubscription) -> (String, Value) {
     match next_item(feed) {
         FeedItem::Line { id, line } => (id, serde_json::from_str(&line).expect("JSON")),
-        other => panic!("{other:?} is no line"),
+        other => panic!("{other:?} is not a line"),
     }
 }
 

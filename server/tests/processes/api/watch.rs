@@ -65,7 +65,7 @@ fn a_browser_that_comes_back_too_late_is_notified_in_the_stream() {
     assert_eq!((plain.status.as_u16(), &problem(&plain)["code"]), (410, &"compacted".into()));
 }
 
-/// The cluster was created anew, and the browser still has an id of the old one. Otherwise it would wait until the new
+/// The cluster was recreated, and the browser still has an id of the old one. Otherwise it would wait until the new
 /// cluster has as many entries.
 #[test]
 fn a_watcher_from_another_cluster_gets_lagged_and_then_new_changes() {

@@ -39,7 +39,7 @@ impl Watcher {
                         self.reader.line(line).unwrap_or_else(|problem| panic!("{problem}: {line}"));
                     }
                 }
-                other => panic!("{other:?} is no part of what happens"),
+                other => panic!("{other:?} is not expected here"),
             }
             let mut run = Run::of_record(Arc::new(self.reader.record().clone()));
             run.run_until(Micros::MAX, &mut Vec::new());

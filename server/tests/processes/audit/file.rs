@@ -26,7 +26,7 @@ fn a_broken_rule_exits_1_with_its_line_its_proof_and_its_lesson() {
 }
 
 #[test]
-fn a_log_that_is_cut_before_the_mistake_exits_0_and_says_what_was_not_checked() {
+fn a_log_that_is_cut_before_the_bug_exits_0_and_says_what_was_not_checked() {
     let output = run_with_input(&["audit", "-"], &TWO_VOTES[..TWO_VOTES.len() - 20]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let text = stdout(&output);

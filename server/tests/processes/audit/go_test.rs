@@ -27,7 +27,7 @@ impl Student {
         student
     }
 
-    /// The same for the years before 2026, whose servers are no processes.
+    /// The same for the years before 2026, whose servers are not processes.
     fn with(edits: &[(&str, &str)]) -> Student {
         Student::with_daemon(&[edits, &[("daemon_test.go", "unused"), ("raft1d.go", "unused")]].concat())
     }

@@ -51,11 +51,11 @@ impl Audit {
 }
 
 #[test]
-fn a_mistake_that_needs_a_faulty_network_is_found_and_its_log_is_kept() {
+fn a_bug_that_needs_a_faulty_network_is_found_and_its_log_is_kept() {
     if !has("python3", "--version") {
         return;
     }
-    // The run stops at the first finding, long before its end. Chance decides which harm of the mistake shows first.
+    // The run stops at the first finding, long before its end. Chance decides which effect of the bug shows first.
     let mut audit = Audit::start("4m", "raft.py", "cuts-log");
     let found = report(&audit.process.output(), 1);
     let lines = found["lines"].as_u64().expect("the report has the number of lines");

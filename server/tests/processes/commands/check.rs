@@ -52,7 +52,7 @@ fn seed_with_only(fault: &str) -> String {
     (0..).map(SimulationPlan::draw).find(is_such).expect("seeds never end").seed.to_string()
 }
 
-/// The page opens the recording as that of a real cluster, and its checks raise no false alarm. A checker that knows
+/// The page opens the recording as a real cluster's run, and its checks raise no false alarm. A checker that knows
 /// only the format accepts it too, unless a disk is lost: no line says so.
 #[test]
 fn a_simulated_run_is_recorded() {
@@ -164,7 +164,7 @@ fn every_scenario_in_a_folder_is_checked() {
     assert!(runs == files as u64 || failed && runs <= files as u64, "{report}");
 }
 
-/// macOS creates a hidden `._NAME.json`, which is no scenario, beside each file on a foreign disk.
+/// macOS creates a hidden `._NAME.json`, which is not a scenario, beside each file on a foreign disk.
 #[test]
 fn a_folder_may_hold_other_files_beside_its_scenarios() {
     let folder = tempfile::tempdir().expect("a folder");

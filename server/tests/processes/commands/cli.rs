@@ -208,7 +208,7 @@ fn the_messages_of_a_run_go_to_a_file_or_to_standard_output() {
 }
 
 #[test]
-fn a_reader_that_goes_away_is_no_error() {
+fn a_reader_that_goes_away_is_not_an_error() {
     let args = ["sim", "client_progress_in_majority", "--trace", "-", "--format", "json"];
     let (mut reader, writer) = std::io::pipe().expect("a pipe");
     let beginning = std::thread::spawn(move || reader.read_exact(&mut [0; 64]));

@@ -125,7 +125,7 @@ fn a_node_whose_port_is_taken_is_left_out_while_the_others_are_a_majority() {
     test.done(&["stop"]);
     let _also_taken = TcpListener::bind(address(2)).expect("it is free");
     let output = test.run(&["start"]);
-    assert_eq!(code(&output), 1, "one of three is no majority");
+    assert_eq!(code(&output), 1, "one of three is not a majority");
     assert!(processes(&test).iter().all(|process| !process.is_running()));
 }
 

@@ -179,7 +179,7 @@ fn where_there_is_no_cluster_the_error_says_how_to_get_one() {
     );
 }
 
-/// An unset variable of a script is an empty key. Without a key, the path would be that of all keys.
+/// An unset variable of a script is an empty key. Without a key, the path would name all keys.
 #[test]
 fn an_empty_key_is_refused_before_anybody_is_asked() {
     for args in [&["get", ""][..], &["set", "", "x"], &["delete", ""], &["cas", "", "x", "--expect-absent"]] {

@@ -94,7 +94,7 @@ fn every_command_works_with_a_cluster_that_speaks_tls() {
     let by_url = done(&test, &format!("status --format json --url {} --ca-file {CA_FILE}", urls[0]));
     assert!(
         by_url.contains(urls[2].as_str()),
-        "a node is no proxy, so the others are asked directly: {by_url}"
+        "a node is not a proxy, so the others are asked directly: {by_url}"
     );
 
     // The requests of the page.
@@ -153,7 +153,7 @@ fn the_mistake_of_a_client_is_explained() {
 }
 
 #[test]
-fn handshakes_use_slots_for_a_while_and_clients_keep_no_health_check_out() {
+fn handshakes_use_slots_for_a_while_and_clients_do_not_block_health_checks() {
     let test = TestCluster::new(1);
     let url = start(&test, &["--", "--max-connections", "8"]).1.remove(0);
     // A machine may be so busy that the first ones have ended before the client comes.

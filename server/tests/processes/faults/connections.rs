@@ -143,7 +143,7 @@ fn a_watcher_that_does_not_read_loses_its_slot() {
 
 /// As `nc -N` and socat do.
 #[test]
-fn a_client_that_closes_its_sending_side_gets_its_answer_but_keeps_no_stream() {
+fn a_client_that_closes_its_sending_side_gets_its_answer_but_does_not_keep_a_stream() {
     let test = TestCluster::start(1, &["--max-watchers", "1"]);
     let ask = |line: &str, rest: &str| {
         let mut stream = connect(&test.url("node-0"));

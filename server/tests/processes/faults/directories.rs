@@ -107,7 +107,7 @@ fn a_directory_of_a_later_version_is_refused() {
 
 /// The node comes back under its old id. It neither votes nor counts for a majority until the leader admits it again.
 #[test]
-fn a_node_whose_disk_was_wiped_comes_back_as_a_learner_and_is_admitted_anew() {
+fn a_node_whose_disk_was_wiped_comes_back_as_a_learner_and_is_admitted_again() {
     let test = TestCluster::start(3, &[]);
     let id = test.leader().id;
     test.put("k", "v");
@@ -137,7 +137,7 @@ fn a_node_whose_disk_was_wiped_comes_back_as_a_learner_and_is_admitted_anew() {
 /// The leader knows what this node acknowledged with the disk that it lost, but has not heard of the loss. It must not
 /// mistake the new disk for an old copy of the lost one.
 #[test]
-fn a_node_that_lost_its_disk_and_starts_twice_before_the_leader_hears_of_it_is_no_old_copy() {
+fn a_node_that_lost_its_disk_and_starts_twice_before_the_leader_hears_of_it_is_not_an_old_copy() {
     let test = TestCluster::start(3, &["--enable-chaos"]);
     let leader = test.leader().id;
     let id = test.others(&leader)[0].clone();
@@ -213,7 +213,7 @@ fn have_met(test: &TestCluster, ids: &[&str]) {
 /// an empty disk, and node-2, which never had the write, are a majority that knows nothing of it. But node-2 knows the
 /// lost disk of node-1.
 #[test]
-fn a_wiped_node_is_no_founder_whatever_flags_it_keeps() {
+fn a_wiped_node_is_not_a_founder_whatever_flags_it_keeps() {
     const NEW: &[&str] = &["--new-cluster"];
     for (flags, order) in [
         (&[][..], ["node-1", "node-2"]),

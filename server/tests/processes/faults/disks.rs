@@ -82,7 +82,7 @@ fn a_full_disk_acknowledges_nothing_and_hands_leadership_over() {
 
 /// A node whose disk holds up every write still accepts the connection of a peer that was restarted, and hears from it.
 #[test]
-fn a_full_disk_keeps_no_peer_from_connecting_anew() {
+fn a_full_disk_does_not_keep_peers_from_reconnecting() {
     let (test, id) = cluster(&[]);
     let others = test.others(&id);
     inject(&test, FULL);

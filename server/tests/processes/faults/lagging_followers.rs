@@ -43,7 +43,7 @@ fn a_follower_far_behind_gets_the_snapshot_though_it_crashes_while_it_comes() {
 /// Until the snapshot is on its disk, the follower has its earlier log, with the entries that it acknowledged. If it
 /// connects to a peer again in that time, the peer must not take its directory for an old copy.
 #[test]
-fn a_follower_that_connects_anew_while_a_snapshot_is_written_is_no_old_copy() {
+fn a_follower_that_reconnects_while_a_snapshot_is_written_is_not_an_old_copy() {
     // With such long timeouts, the term outlasts a restart of the leader.
     let flags = ["--snapshot-every", "20", "--enable-chaos", STEADY];
     let test = TestCluster::start(3, &flags);

@@ -27,7 +27,7 @@ fn the_log_says_why_leadership_was_lost_and_who_was_silent() {
 }
 
 #[test]
-fn peers_with_different_secrets_both_say_so_until_it_is_mended() {
+fn peers_with_different_secrets_both_say_so_until_it_is_fixed() {
     let test = TestCluster::start(3, &[]);
     let id = "node-2";
     test.kill(id);

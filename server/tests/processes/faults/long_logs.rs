@@ -63,7 +63,7 @@ fn nodes_answer_while_they_apply_a_long_log_and_reads_wait_for_it() {
         test.spawn_with(id, &["--snapshot-every", "1000000", STEADY]);
     }
 
-    // A node may be done before it is first asked. That proves nothing, but is no failure: the speed depends on the
+    // A node may be done before it is first asked. That proves nothing, but is not a failure: the speed depends on the
     // machine.
     let (mut seen_in_the_middle, mut done) = (BTreeSet::new(), BTreeSet::new());
     Deadline::after(5 * TIMEOUT, "all nodes at the ends of their logs").repeat(|| {

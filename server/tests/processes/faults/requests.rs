@@ -43,7 +43,7 @@ fn malformed_and_oversize_requests_are_refused_and_never_a_fault_of_the_server()
         ("a broken escape", put("/v1/kv/%4", "", b"v"), &[400]),
         ("a value too large", put("/v1/kv/a", "", &large), &[413]),
         ("an unknown option", put("/v1/kv/a?colour=red", "", b"v"), &[400]),
-        ("a tag that is none", put("/v1/kv/a", "If-Match: nonsense\r\n", b"v"), &[400]),
+        ("a malformed tag", put("/v1/kv/a", "If-Match: nonsense\r\n", b"v"), &[400]),
         (
             "a key of a request too long",
             put("/v1/kv/a", &format!("Idempotency-Key: {}\r\n", "k".repeat(2000)), b"v"),
@@ -51,7 +51,7 @@ fn malformed_and_oversize_requests_are_refused_and_never_a_fault_of_the_server()
         ),
         ("an unknown consistency", get("/v1/kv/a?consistency=hopeful"), &[400]),
         ("a limit too large", get("/v1/kv?limit=1000000"), &[400]),
-        ("a limit that is no number", get("/v1/kv?limit=many"), &[400]),
+        ("a limit that is not a number", get("/v1/kv?limit=many"), &[400]),
         ("a cursor of nobody", get("/v1/kv?cursor=%21%21"), &[400]),
         ("a number that overflows", get("/v1/watch?from=99999999999999999999"), &[400]),
         ("JSON cut off", post("/v1/members", "{\"add\":[\"node-0\""), &[400]),
@@ -61,7 +61,7 @@ fn malformed_and_oversize_requests_are_refused_and_never_a_fault_of_the_server()
         ("a node that cannot be", post("/v1/members", "{\"remove\":[\"node-4294967296\"]}"), &[400]),
         ("no frame", post("/raft/v1/append-entries", "nonsense"), &[401]),
         ("a stream of nobody", post("/raft/v1/stream", "nonsense, and more of it"), &[401]),
-        ("a hello that is none", post("/raft/v1/hello", &"x".repeat(2000)), &[413]),
+        ("an oversized hello", post("/raft/v1/hello", &"x".repeat(2000)), &[413]),
         ("a path that is not there", get("/v2/kv/a"), &[404]),
         ("a path that climbs", get("/../../etc/passwd"), &[400, 404]),
         // The body never arrives, and the node does not wait for it.

@@ -26,8 +26,8 @@ fn a_backup_is_private_needs_the_token_and_replaces_the_old_one_only_when_whole(
         (format!("env -u MINI_RAFT_CLIENT_TOKEN_FILE {backup}"), "token"),
         // To the command, this limit is like a full disk.
         (format!("trap '' XFSZ; ulimit -f 8; {backup}"), "kv.backup was not written"),
-        ("mini-raft backup .".to_owned(), "no regular file"),
-        ("mini-raft backup peer-secret".to_owned(), "peer-secret exists and is no backup"),
+        ("mini-raft backup .".to_owned(), "not a regular file"),
+        ("mini-raft backup peer-secret".to_owned(), "peer-secret exists and is not a backup"),
         ("mini-raft backup nowhere/kv.backup".to_owned(), "cannot create a file in nowhere"),
         ("ln -s nowhere/kv.backup away && mini-raft backup away".to_owned(), "cannot follow the link away"),
         ("mini-raft restore kv.backup".to_owned(), "mini-raft recover"),

@@ -149,7 +149,7 @@ fn a_node_moves_while_the_cluster_needs_it_and_one_that_was_off_finds_it() {
     let status =
         site.until(MACHINES[2], "the new address", |status| status.ready && status.peers[1].url == url);
 
-    // A changed address replaces that of the book, even if it is wrong, until the operator corrects it.
+    // A changed address replaces the one in the book, even if it is wrong, until the operator corrects it.
     let data = RealFiles::at(&site.path(MACHINES[2], "/var/lib/mini-raft"));
     eventually("the book on disk", || Remembered::read(&data).ok()?.addresses.book.exists().then_some(()));
     site.nodes.kill(MACHINES[2]);

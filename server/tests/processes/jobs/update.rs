@@ -63,7 +63,7 @@ impl Cluster {
         }
         site.done(DESK, "export MINI_RAFT_URL=http://10.0.0.1:8000 MINI_RAFT_CLIENT_TOKEN_FILE=client-token");
         until_healthy(&mut site, &format!("{OLD} status"));
-        // It is no text, and makes a snapshot that needs several messages.
+        // It is not text, and makes a snapshot that needs several messages.
         let large: Vec<u8> = (0..=u8::MAX).cycle().take(400_000).collect();
         fs::write(site.path(DESK, "large"), large).expect("a file");
         site.done(DESK, &format!("{OLD} set large --timeout 60 < large"));

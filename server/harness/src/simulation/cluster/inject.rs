@@ -181,6 +181,6 @@ impl SimulatedCluster {
         for (from, to) in &links {
             self.network.disturb(*from as MachineId, *to as MachineId, fault);
         }
-        self.schedule_in(for_ms, Later::Mend(links, fault));
+        self.schedule_in(for_ms, Later::RepairLinks(links, fault));
     }
 }

@@ -56,7 +56,7 @@ async fn a_cut_breaks_the_connection_whatever_other_faults_come_and_go() {
     network.disturb(0, 1, Disturbance::Cut);
     for other in [Disturbance::Cut, Disturbance::Delay(5)] {
         network.disturb(0, 1, other);
-        network.mend(0, 1, other);
+        network.repair(0, 1, other);
     }
     near.write_all(b"lost").await.expect("nobody knows yet");
     advance(&network, 2500).await;

@@ -116,7 +116,7 @@ impl Operator {
         if status.is_leader() {
             return Ok(());
         }
-        let Some(leader) = self.machine_of_leader(&status) else { bail!("follows no member") };
+        let Some(leader) = self.machine_of_leader(&status) else { bail!("does not follow a member") };
         let progress = self.status_of(leader).await?.progress;
         ensure!(
             progress.iter().any(|follower| follower.id == status.id && follower.match_index >= index),

@@ -124,7 +124,7 @@ impl BackupTaker {
                 self.console.order(|cluster| cluster.note_job("broken backup"));
                 return Ok(None);
             }
-            Err(why) => bail!("the operator gets no backup: {why}"),
+            Err(why) => bail!("the operator cannot get a backup: {why}"),
         }
         self.console.order(|cluster| cluster.note_job("job: back up"));
         let cut = self.rng.below(bytes.len() as u64) as usize;
@@ -255,7 +255,7 @@ pub(super) fn owner_of(disk: &MemoryDisk) -> Result<Option<DirectoryOwner>> {
     Ok(Some(DirectoryOwner { cluster, node }))
 }
 
-/// What a node would start with on a copy of this disk; `None` if it is no data directory yet.
+/// What a node would start with on a copy of this disk; `None` if it is not a data directory yet.
 pub(super) fn read(disk: &MemoryDisk) -> Result<Option<Persistent>> {
     let Some(owner) = owner_of(disk)? else { return Ok(None) };
     let options = StorageOptions { segment_bytes: 1024, ..StorageOptions::default() };

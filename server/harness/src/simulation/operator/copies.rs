@@ -48,7 +48,7 @@ impl Operator {
         self.until_all_agree().await
     }
 
-    /// Copies the disks of most members, and always that of the machine `always`.
+    /// Copies the disks of most members, including the machine `always`.
     async fn copy_some_disks(&mut self, always: usize) -> Result<BTreeMap<NodeId, MemoryDisk>> {
         let mut copied = self.addresses();
         copied.retain(|(_, machine)| *machine == always || self.rng.chance(0.7));
@@ -105,7 +105,7 @@ impl Operator {
         if copies.len() * 2 > members.len() {
             let machines: Vec<usize> = copies.keys().copied().collect();
             while !any_acknowledges_a_write(&machines).await {
-                self.wait("a majority of copies acknowledges no write").await?;
+                self.wait("a majority of copies does not acknowledge writes").await?;
             }
         }
         self.check_the_original(&copies).await?;
@@ -171,7 +171,7 @@ impl Operator {
         for (id, machine) in self.addresses() {
             let before = self.reference.lock().last_index();
             while !acknowledges_a_write(machine).await {
-                self.wait(&format!("{id} of the original acknowledges no write")).await?;
+                self.wait(&format!("{id} of the original does not acknowledge writes")).await?;
             }
             let is_kept = self.reference.lock().last_index() > before;
             ensure!(is_kept, "a write that {id} of the original has acknowledged is not in its log");

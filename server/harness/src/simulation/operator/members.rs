@@ -141,7 +141,7 @@ impl Operator {
         self.start_carelessly(to, Flags { advertise_url: Some(to), ..flags }).await
     }
 
-    /// Stops all nodes, and starts each on a machine drawn anew, often the one with which its id began.
+    /// Stops all nodes, and starts each on a newly drawn machine, often the one with which its id began.
     pub(super) async fn relocate_all(&mut self) -> Result<()> {
         self.note("job: move all");
         let any = self.draw_member(None);
@@ -247,7 +247,7 @@ impl Operator {
         Ok(machine)
     }
 
-    /// Draws one of the lowest ids that no member has, so that those of removed nodes are often used again.
+    /// Draws one of the lowest ids that no member has, so that the ids of removed nodes are often used again.
     fn draw_free_id(&mut self) -> Option<NodeId> {
         let free: Vec<NodeId> = (0..PEERS_MAX as u32)
             .map(NodeId)

@@ -85,7 +85,7 @@ impl Operator {
         Ok(())
     }
 
-    /// Makes one mistake with the `right` command of a machine that is off. Returns the command that mends it.
+    /// Makes one mistake with the `right` command of a machine that is off. Returns the command that fixes it.
     async fn make_mistake(&mut self, machine: usize, mut right: Flags) -> Result<Flags> {
         self.agreed.allowed.insert(right.id);
         self.members.insert(machine, right.clone());

@@ -95,7 +95,7 @@ impl Operator {
         self.until_all_agree().await?;
         // Old nodes yield only to a successor that has served. `rivals` judges the runs in which they come sooner.
         while !acknowledges_a_write(first).await {
-            self.wait("the recovered node acknowledges no write").await?;
+            self.wait("the recovered node does not acknowledge writes").await?;
         }
         for (&machine, flags) in &old {
             self.switch_on(machine, flags.clone(), CANNOT_JOIN).await;
@@ -122,7 +122,7 @@ impl Operator {
         let mut client = ClusterClient::over(self.http.clone(), self.client().nodes().to_vec(), JOB_MAX);
         self.try_old_positions(&mut client, &mut keys, old_reference).await?;
         self.until_all_agree().await?;
-        ensure!(list(&mut client).await? == keys, "the keys are not those of its source");
+        ensure!(list(&mut client).await? == keys, "the keys differ from its source's keys");
         Ok(())
     }
 

@@ -231,7 +231,7 @@ fn rivals_in_contact(serving: &[Serving], old: &NodeStatus) -> Option<(usize, us
     None
 }
 
-/// Whether the cluster of `one` meets that of `other` when it connects to its own voters.
+/// Whether the cluster of `one` meets the cluster of `other` when it connects to its own voters.
 fn can_know_of(one: &Serving, other: &Serving, old: &NodeStatus) -> bool {
     let claimed = voter_urls(&one.status);
     if claimed.len() <= 1 {

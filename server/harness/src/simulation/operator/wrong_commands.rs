@@ -16,7 +16,7 @@ pub(super) const OTHER_CLUSTER: &str = "another-cluster";
 pub(super) enum Mistake {
     WrongMachine,
     Twice,
-    /// A flag is that of an earlier command.
+    /// A flag is left over from an earlier command.
     OldFlag,
     MistypedFlag,
     MissingFlag,

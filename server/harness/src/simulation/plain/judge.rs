@@ -19,7 +19,7 @@ use crate::simulation::reference::{Change, Reference, Verdict, Write, excerpt};
 /// Maximum and default number of keys on a page.
 const PAGE_MAX: usize = 1000;
 
-/// What an answer that is right means for its client.
+/// The meaning of a correct answer for its client.
 #[derive(Debug)]
 pub(super) enum Meaning {
     /// The request has its result.
@@ -70,7 +70,7 @@ impl Exchange<'_> {
     /// gives.
     fn write(&self, request: &WriteRequest, index: u64) -> anyhow::Result<Meaning> {
         let committed = self.reference.committed(index).context("no node has applied its entry")?;
-        let (write, verdict) = committed.write.as_ref().context("its entry is no write")?;
+        let (write, verdict) = committed.write.as_ref().context("its entry is not a write")?;
         ensure!(*write == request.write(), "its entry {index} is {write}");
         // A repeated request may join an attempt that is under way.
         let after =
@@ -192,7 +192,7 @@ impl Exchange<'_> {
             ensure!([409, 429, 503, 504].contains(&status), "nothing in this run can cause that");
             return Ok(Meaning::Refused);
         }
-        ensure!(problem["status"] == status, "it is no problem document with that status");
+        ensure!(problem["status"] == status, "it is not a problem document with that status");
         let code = problem["code"].as_str().unwrap_or_default();
         ensure!(self.has_cause(status, code), "nothing in this run can cause that");
         match (problem["outcome"].as_str(), self.request) {

@@ -184,7 +184,7 @@ fn draw_follow_ups(
             let paused = if rng.chance(0.3) {
                 node
             } else {
-                // The next node is paused, and all others are overloaded too: whoever is elected is behind.
+                // The next node is paused, and all others are overloaded too: any new leader is behind.
                 for distance in 2..nodes {
                     let fault =
                         SimulatedFault::Overload { node: (node + distance) % nodes, entry_ms, for_ms };

@@ -1,4 +1,4 @@
-"""A small Raft with short timers that speaks Maelstrom's protocol. Its argument names a mistake to make."""
+"""A small Raft with short timers that speaks Maelstrom's protocol. Its argument names a bug to switch on."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ HEARTBEAT_S = 0.02
 
 
 class Server:
-    def __init__(self, name: str, names: list[str], mistake: str) -> None:
-        self.name, self.mistake = name, mistake
+    def __init__(self, name: str, names: list[str], bug: str) -> None:
+        self.name, self.bug = name, bug
         self.peers = [other for other in names if other != name]
         self.majority = len(names) // 2 + 1
         self.term, self.commit, self.last_id = 0, 0, 0
@@ -73,7 +73,7 @@ class Server:
             self.answer(src, body, type="request_vote_ok", vote_granted=self.vote(src, body), term=self.term)
         elif body["type"] == "append_entries":
             self.answer(src, body, type="append_entries_ok", success=self.append(src, body), term=self.term)
-        elif self.leader == self.name and body["type"] == "read" and self.mistake == "reads-locally":
+        elif self.leader == self.name and body["type"] == "read" and self.bug == "reads-locally":
             self.answer(src, body, **self.execute(body))
         elif self.leader == self.name:
             self.log.append({"term": self.term, "op": {**body, "client": src}})
@@ -101,7 +101,7 @@ class Server:
         previous = request["prev_log_index"]
         if previous >= len(self.log) or self.log[previous]["term"] != request["prev_log_term"]:
             return False
-        if self.mistake == "cuts-log":
+        if self.bug == "cuts-log":
             del self.log[previous + 1 :]
         for index, entry in enumerate(request["entries"], previous + 1):
             if index >= len(self.log) or self.log[index]["term"] != entry["term"]:

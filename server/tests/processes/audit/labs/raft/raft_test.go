@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// forgetsVotes turns the mistake on, from the run that FORGET_VOTES_FROM names. The file RUNS counts the runs.
+// forgetsVotes turns the bug on, from the run that FORGET_VOTES_FROM names. The file RUNS counts the runs.
 func forgetsVotes() bool {
 	from, err := strconv.Atoi(os.Getenv("FORGET_VOTES_FROM"))
 	if err != nil {
@@ -20,7 +20,7 @@ func forgetsVotes() bool {
 	return len(runs)+1 >= from
 }
 
-// Like many tests of the course, this passes with the mistake too.
+// Like many tests of the course, this passes with the bug too.
 func TestRestart(t *testing.T) {
 	c := newCluster()
 	defer c.cleanup()
@@ -50,7 +50,7 @@ func TestAgreement(t *testing.T) {
 	}
 }
 
-// The course's tester ends the whole process for some mistakes.
+// The course's tester ends the whole process for some bugs.
 func TestFatal(t *testing.T) {
 	c := newCluster()
 	defer c.cleanup()
