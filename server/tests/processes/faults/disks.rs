@@ -29,7 +29,12 @@ pub(super) fn alone(flags: &[&str]) -> TestCluster {
 
 /// Starts three nodes with these flags, and returns the leader's id too. Only its disk is faulty.
 pub(super) fn cluster(flags: &[&str]) -> (TestCluster, String) {
-    let test = TestCluster::start(3, flags);
+    cluster_of(3, flags)
+}
+
+/// Like [`cluster`], with this number of nodes.
+fn cluster_of(nodes: u16, flags: &[&str]) -> (TestCluster, String) {
+    let test = TestCluster::start(nodes, flags);
     let id = test.others(&test.leader().id).remove(0);
     restart_with_faulty_disk(&test, &id, flags);
     test.make_leader(&id);
@@ -81,9 +86,13 @@ fn a_full_disk_acknowledges_nothing_and_hands_leadership_over() {
 }
 
 /// A node whose disk holds up every write still accepts the connection of a peer that was restarted, and hears from it.
+///
+/// There are five nodes, so that the leader keeps its majority however long the restart takes. Without a leader, the
+/// node with the full disk could win pre-votes, and raise its term in memory above the next leader's. It would then
+/// reject that leader until it has room, because its replies wait until the term is on disk.
 #[test]
-fn a_full_disk_does_not_keep_peers_from_reconnecting() {
-    let (test, id) = cluster(&[]);
+fn a_full_disk_does_not_keep_a_peer_from_reconnecting() {
+    let (test, id) = cluster_of(5, &[STEADY]);
     let others = test.others(&id);
     inject(&test, FULL);
     let large = large();
@@ -94,7 +103,7 @@ fn a_full_disk_does_not_keep_peers_from_reconnecting() {
         (!status.ready && status.leader.is_some_and(|leader| leader != id)).then_some(())
     });
     let leader = test.leader_of(&others).id;
-    let follower = others.into_iter().find(|other| *other != leader).expect("there are two");
+    let follower = others.into_iter().find(|other| *other != leader).expect("there are four");
     test.kill(&follower);
     test.spawn(&follower);
     eventually("a follower with a full disk that hears its leader", || {
