@@ -32,7 +32,7 @@ struct EventsOptions {
 
 /// Where a client begins to read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum From {
+enum ReadFrom {
     /// With a view of the node's current state.
     View,
     /// With the first line of this run of the process.
@@ -41,26 +41,26 @@ enum From {
     After(Option<BootId>, u64),
 }
 
-impl From {
-    fn parse(text: &str) -> Option<From> {
+impl ReadFrom {
+    fn parse(text: &str) -> Option<ReadFrom> {
         if text == "start" {
-            return Some(From::Start);
+            return Some(ReadFrom::Start);
         }
         let (boot, seq) = match text.split_once('.') {
             Some((boot, seq)) => (Some(BootId(u64::from_str_radix(boot, 16).ok()?)), seq),
             None => (None, text),
         };
-        Some(From::After(boot, seq.parse().ok()?))
+        Some(ReadFrom::After(boot, seq.parse().ok()?))
     }
 
     /// The number of the first line to send; `None` to begin with a view.
     fn seq(self, boot: BootId) -> Option<u64> {
         match self {
-            From::View => None,
-            From::Start => Some(1),
+            ReadFrom::View => None,
+            ReadFrom::Start => Some(1),
             // The client knows another run of the process, so it needs all lines of this one.
-            From::After(Some(of), _) if of != boot => Some(1),
-            From::After(_, seq) => Some(seq.saturating_add(1)),
+            ReadFrom::After(Some(of), _) if of != boot => Some(1),
+            ReadFrom::After(_, seq) => Some(seq.saturating_add(1)),
         }
     }
 }
@@ -75,8 +75,8 @@ pub(super) async fn events(
     let EventsOptions { from } = options_of(&uri)?;
     let last_seen = sse::last_event_id(&headers).map(str::to_owned);
     let from = match last_seen.or(from) {
-        None => From::View,
-        Some(text) => From::parse(&text).ok_or_else(|| {
+        None => ReadFrom::View,
+        Some(text) => ReadFrom::parse(&text).ok_or_else(|| {
             Problem::bad_request(format!("from={text:?} is neither \"start\" nor the id of an event"))
         })?,
     };
@@ -191,7 +191,7 @@ mod tests {
 
     #[test]
     fn a_reader_resumes_at_its_position_unless_the_node_has_restarted() {
-        let seq = |text: &str| From::parse(text).map(|from| from.seq(BootId(0xab)));
+        let seq = |text: &str| ReadFrom::parse(text).map(|from| from.seq(BootId(0xab)));
         assert_eq!(seq("start"), Some(Some(1)));
         assert_eq!(seq("17"), Some(Some(18)));
         assert_eq!(seq("00000000000000ab.17"), Some(Some(18)));
@@ -199,6 +199,6 @@ mod tests {
         for wrong in ["", "x", "ab.", ".4", "ab.4.5", "-1"] {
             assert_eq!(seq(wrong), None, "{wrong:?}");
         }
-        assert_eq!(From::View.seq(BootId(1)), None);
+        assert_eq!(ReadFrom::View.seq(BootId(1)), None);
     }
 }

@@ -99,8 +99,8 @@ impl Recovery {
     /// Builds the store of the new cluster from the bytes of a backup, which come in pieces. A key that comes twice
     /// makes the backup invalid.
     fn of_pieces(pieces: impl Iterator<Item = io::Result<Vec<u8>>>) -> Result<Recovery, RecoveryError> {
-        let cluster = recovered_name::of(random()?);
-        let choice = random()?;
+        let cluster = recovered_name::of(platform::random_u64()?);
+        let choice = platform::random_u64()?;
         let mut decoder = Decoder::default();
         let mut store = Store::new();
         for piece in pieces {
@@ -161,10 +161,4 @@ impl Recovery {
 pub(super) fn beginning(last_index: u64, random: u64) -> u64 {
     let above = if last_index < BEGINNING_MAX - GAP - CHOICES { last_index } else { 0 };
     above + GAP + random % CHOICES
-}
-
-fn random() -> io::Result<u64> {
-    let mut bytes = [0; 8];
-    platform::fill_random(&mut bytes)?;
-    Ok(u64::from_le_bytes(bytes))
 }

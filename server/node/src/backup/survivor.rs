@@ -55,8 +55,8 @@ pub struct UncertainWrite {
 
 /// Applies the whole log of a data directory, and returns the result as a backup.
 pub(super) fn read(files: &dyn Files) -> Result<(Encoder, Survivor), RecoveryError> {
-    let storage::Remains { owner, persistent, first_voters, committed, mut notes } =
-        storage::read_remains(files)?;
+    let storage::DirectoryContents { owner, persistent, first_voters, committed, mut notes } =
+        storage::read_contents(files)?;
     let (mut store, mut last, mut configuration) = match persistent.snapshot {
         Some(snapshot) => {
             (Store::restore(&snapshot.data)?, snapshot.last_included, snapshot.configuration.clone())

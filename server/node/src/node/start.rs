@@ -143,7 +143,7 @@ impl StartingNode {
             let inbox = inbox.clone();
             move |id| inbox.put(ActorInput::WriteDone(id))
         };
-        let drafter = storage.drafter();
+        let draft_lock = storage.draft_lock();
         let peer_acks = PeerAcks::of(storage.peer_acks());
         let (disk, disk_thread) =
             DiskHandle::start(storage, gauge, done).context("no thread for the disk")?;
@@ -189,7 +189,7 @@ impl StartingNode {
         let identity = peer_auth.identity().clone();
         let survey = Survey::new(settings, &recovered, &bootstrap, identity.clone(), disk.clone());
         let config = config_of(settings, &recovered, bootstrap)?;
-        let parts = ActorParts { store, disk, drafter, peers, peer_acks, identity, inbox, arrivals, feed };
+        let parts = ActorParts { store, disk, draft_lock, peers, peer_acks, identity, inbox, arrivals, feed };
         let actor = Actor::new(settings, config, recovered, &handle, parts);
         warn_of_unlisted_voters(settings, addresses, actor.configuration());
         application.warn_if_removed(settings.id, actor.configuration());

@@ -93,6 +93,13 @@ pub fn fill_random(bytes: &mut [u8]) -> io::Result<()> {
     Ok(())
 }
 
+/// A random number from [`fill_random`].
+pub(crate) fn random_u64() -> io::Result<u64> {
+    let mut bytes = [0; 8];
+    fill_random(&mut bytes)?;
+    Ok(u64::from_le_bytes(bytes))
+}
+
 /// Whether to turn to something else, on a simulated machine, and how long the work until then counts as having taken.
 /// The clock stands still there while a process works, so the caller has to wait for that time.
 pub fn simulated_interruption() -> Option<Duration> {

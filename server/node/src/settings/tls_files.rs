@@ -17,7 +17,9 @@ use tokio::sync::watch;
 use super::mistakes::BadValue;
 use super::{PeerUrl, secret_file};
 use crate::platform::os;
-use crate::platform::tls::{Authorities, Expiry, KEY_TYPES, Truster, explain, server_provider, verify_chain};
+use crate::platform::tls::{
+    Authorities, CheckedBy, Expiry, KEY_TYPES, explain, server_provider, verify_chain,
+};
 
 /// The keys of the three settings.
 pub(super) const CERT: &str = "tls_cert_file";
@@ -58,7 +60,7 @@ impl NodeTls {
     pub(super) fn read(files: TlsFiles) -> Result<(NodeTls, Vec<String>), Mistakes> {
         let (server, roots, warnings) = files.read()?;
         let server = watch::Sender::new(server);
-        let authorities = Authorities::of(roots, Truster::Node);
+        let authorities = Authorities::of(roots, CheckedBy::Node);
         Ok((NodeTls { files: Arc::new(files), server, authorities }, warnings))
     }
 
@@ -103,7 +105,7 @@ impl fmt::Debug for NodeTls {
 pub fn authorities_in(file: &Path) -> anyhow::Result<Authorities> {
     let (roots, _) =
         roots_in(file).map_err(|BadValue { what, advice }| anyhow::anyhow!("{what}; {advice}"))?;
-    Ok(Authorities::of(roots, Truster::Client))
+    Ok(Authorities::of(roots, CheckedBy::Client))
 }
 
 impl TlsFiles {
@@ -145,7 +147,7 @@ impl TlsFiles {
 
     fn bad_certificate(&self, error: &rustls::Error) -> BadValue {
         let subject = format!("the certificate in {}", self.cert.display());
-        let (what, advice) = explain(error, &subject, Truster::Node);
+        let (what, advice) = explain(error, &subject, CheckedBy::Node);
         BadValue::new(what, advice)
     }
 

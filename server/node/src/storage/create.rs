@@ -15,7 +15,7 @@ use super::read_directory::{
 };
 use super::segment::FORMAT;
 use super::snapshot::{PREVIOUS, SNAPSHOT};
-use super::snapshot_draft::Drafter;
+use super::snapshot_draft::DraftLock;
 use super::state::{Hex, STATE, STATE_DRAFT, StateFile, sync_names};
 use super::wal::Wal;
 use super::{DirectoryOwner, Recovered, Storage, StorageOptions};
@@ -105,7 +105,7 @@ pub(super) fn open(
     let files: Arc<dyn Files> = Arc::from(files);
     let failed = Arc::new(AtomicBool::new(false));
     let promises = state.promises.clone();
-    let drafter = Drafter {
+    let draft_lock = DraftLock {
         files: files.clone(),
         cluster: state.cluster.clone(),
         failed: failed.clone(),
@@ -119,7 +119,7 @@ pub(super) fn open(
         snapshot,
         previous,
         promises: Arc::new(Mutex::new(promises)),
-        drafter,
+        draft_lock,
         draft: None,
         failed,
         _lock: None,
@@ -133,7 +133,8 @@ fn make(
     identity: &DirectoryOwner,
     options: &StorageOptions,
 ) -> Result<(), UnusableDirectory> {
-    let disk_id = random_disk_id().map_err(FileError::with(files, "", "drawing a number for the disk"))?;
+    let disk_id =
+        platform::random_u64().map_err(FileError::with(files, "", "drawing a number for the disk"))?;
     // If an empty `log` exists already, the first segment gets a temporary name. Otherwise its whole folder does.
     let (dir, first) = if is_empty_log(files, LOG) {
         (LOG, FIRST_DRAFT.to_owned())
@@ -279,12 +280,6 @@ fn remove_leftovers(
         }
     }
     Ok(())
-}
-
-fn random_disk_id() -> std::io::Result<u64> {
-    let mut bytes = [0; 8];
-    platform::fill_random(&mut bytes)?;
-    Ok(u64::from_le_bytes(bytes))
 }
 
 impl From<WriteError> for FileError {

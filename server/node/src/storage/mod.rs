@@ -89,8 +89,10 @@ pub use inspection::{Inspection, SegmentSummary, SnapshotSummary};
 pub(crate) use lock::ReadLock;
 pub use lock::{Presence, holder_of};
 pub use recovery::refuse_occupied;
-pub(crate) use recovery::{Remains, make_recovered, make_recovered_at, read_remains, refuse_unfinished};
-pub use snapshot_draft::{DraftPermit, Drafter, SnapshotDraft};
+pub(crate) use recovery::{
+    DirectoryContents, make_recovered, make_recovered_at, read_contents, refuse_unfinished,
+};
+pub use snapshot_draft::{DraftLock, DraftPermit, SnapshotDraft};
 pub use state::{Acknowledged, AcknowledgedByPeer};
 
 use crate::limits::Limits;
@@ -159,7 +161,7 @@ pub struct Storage {
     snapshot: Option<SnapshotName>,
     previous: Option<SnapshotName>,
     promises: AcknowledgedByPeer,
-    drafter: Drafter,
+    draft_lock: DraftLock,
     /// A snapshot file that waits for the write that names it.
     draft: Option<SnapshotDraft>,
     /// Set when a failed write leaves the content of stable storage unknown. Nothing is written after that.
@@ -271,8 +273,8 @@ impl Storage {
     }
 
     /// Returns the writer for snapshots of this node's own state, which works on any thread.
-    pub fn drafter(&self) -> Drafter {
-        self.drafter.clone()
+    pub fn draft_lock(&self) -> DraftLock {
+        self.draft_lock.clone()
     }
 
     /// Keeps this file for the next write with a snapshot, which uses it if it holds the same snapshot.

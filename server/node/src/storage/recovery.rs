@@ -21,7 +21,7 @@ pub(super) const RECOVERING: &str = "RECOVERING";
 
 /// What a data directory holds.
 #[derive(Debug)]
-pub(crate) struct Remains {
+pub(crate) struct DirectoryContents {
     pub(crate) owner: DirectoryOwner,
     pub(crate) persistent: Persistent,
     /// The voters that count while the log and the snapshot name none.
@@ -33,7 +33,7 @@ pub(crate) struct Remains {
 }
 
 /// Reads what a node would start with.
-pub(crate) fn read_remains(files: &dyn Files) -> Result<Remains, UnusableDirectory> {
+pub(crate) fn read_contents(files: &dyn Files) -> Result<DirectoryContents, UnusableDirectory> {
     refuse_unfinished(files)?;
     let mut reading = Reading::of(files, None)?;
     if reading.is_blank {
@@ -60,7 +60,7 @@ pub(crate) fn read_remains(files: &dyn Files) -> Result<Remains, UnusableDirecto
     let noted = state.promises.get(&state.node).map_or(Index::ZERO, |own| own.index);
     let noted_at_contradiction =
         reading.contradiction.map_or(Index::ZERO, |contradiction| contradiction.committed);
-    Ok(Remains {
+    Ok(DirectoryContents {
         committed: noted.max(noted_at_contradiction),
         persistent: reading.persistent(),
         owner: DirectoryOwner { cluster: state.cluster, node: state.node },

@@ -19,7 +19,7 @@ pub(super) const OWN_DRAFT: &str = "snapshot.own.json.new";
 
 /// Hands out the right to write drafts of snapshots into a data directory. All clones share that one right.
 #[derive(Clone)]
-pub struct Drafter {
+pub struct DraftLock {
     pub(super) files: Arc<dyn Files>,
     pub(super) cluster: String,
     /// Shared with the storage: set when a failed write leaves the content of stable storage unknown.
@@ -28,16 +28,16 @@ pub struct Drafter {
     pub(super) busy: Arc<AtomicBool>,
 }
 
-impl fmt::Debug for Drafter {
+impl fmt::Debug for DraftLock {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Drafter").field("root", &self.files.root()).finish_non_exhaustive()
+        f.debug_struct("DraftLock").field("root", &self.files.root()).finish_non_exhaustive()
     }
 }
 
 /// The right to write a draft. There is only one, because all drafts have the same file name.
 #[derive(Debug)]
 pub struct DraftPermit {
-    drafter: Drafter,
+    draft_lock: DraftLock,
 }
 
 /// A snapshot whose file is on stable storage but has no effect yet. It holds the permit, so the next draft can begin only
@@ -49,18 +49,18 @@ pub struct SnapshotDraft {
     _pen: DraftPermit,
 }
 
-impl Drafter {
+impl DraftLock {
     /// Takes the permit. Returns `None` while it is taken.
     pub fn try_acquire(&self) -> Option<DraftPermit> {
         let was_busy = self.busy.swap(true, Ordering::AcqRel);
-        (!was_busy).then(|| DraftPermit { drafter: self.clone() })
+        (!was_busy).then(|| DraftPermit { draft_lock: self.clone() })
     }
 }
 
 impl DraftPermit {
     /// Writes the file of this snapshot and makes it durable. The time this takes grows with the size of the snapshot.
     pub fn write(self, snapshot: Arc<Snapshot>) -> Result<SnapshotDraft, WriteError> {
-        let Drafter { files, cluster, failed, .. } = &self.drafter;
+        let DraftLock { files, cluster, failed, .. } = &self.draft_lock;
         super::unless_failed(&**files, failed, || write(&**files, OWN_DRAFT, &snapshot, cluster))
             .map(|checksum| SnapshotDraft { snapshot, checksum, _pen: self })
     }
@@ -68,7 +68,7 @@ impl DraftPermit {
 
 impl Drop for DraftPermit {
     fn drop(&mut self) {
-        self.drafter.busy.store(false, Ordering::Release);
+        self.draft_lock.busy.store(false, Ordering::Release);
     }
 }
 

@@ -6,12 +6,12 @@ use proptest::prelude::*;
 use super::codec::tests::messages;
 use super::*;
 
-fn identity(number: u32, boot: u64) -> PeerIdentity {
+fn identity(id: NodeId, boot: BootId) -> PeerIdentity {
     PeerIdentity {
         cluster: "lab".parse().expect("a name"),
         branch: Branch::default(),
-        id: NodeId(number),
-        boot: BootId(boot),
+        id,
+        boot,
         secret: Secret::new(b"a secret of the lab").expect("long enough"),
     }
 }
@@ -37,7 +37,8 @@ fn meet(signer: &Signer, verifier: &Verifier, nonce: u8) -> HelloReply {
 
 /// node-0 in its run 10, which has said hello to node-1 in its run 20.
 fn met() -> (Signer, Verifier) {
-    let (signer, verifier) = (Signer::new(identity(0, 10), NodeId(1)), Verifier::new(identity(1, 20)));
+    let signer = Signer::new(identity(NodeId(0), BootId(10)), NodeId(1));
+    let verifier = Verifier::new(identity(NodeId(1), BootId(20)));
     let reply = meet(&signer, &verifier, 1);
     assert_eq!((reply.boot, reply.session, reply.known_disk), (BootId(20), 1, Some(77)));
     (signer, verifier)
@@ -76,7 +77,7 @@ fn a_replayed_frame_is_refused_in_any_order() {
 fn a_frame_for_an_earlier_run_of_its_receiver_is_refused() {
     let (signer, _) = met();
     let recorded = signer.message(&message(0, 1)).frame();
-    let restarted = Verifier::new(identity(1, 21));
+    let restarted = Verifier::new(identity(NodeId(1), BootId(21)));
     assert_eq!(refusal(&restarted, &recorded), Rejected::Stale);
     meet(&signer, &restarted, 2);
     assert_eq!(refusal(&restarted, &recorded), Rejected::Stale);
@@ -88,7 +89,7 @@ fn a_frame_of_an_earlier_run_of_its_sender_never_comes_back() {
     let (signer, verifier) = met();
     let (seen, held) = (signer.message(&message(0, 1)).frame(), signer.message(&message(0, 1)).frame());
     verifier.open(&seen).expect("new");
-    let restarted = Signer::new(identity(0, 11), NodeId(1));
+    let restarted = Signer::new(identity(NodeId(0), BootId(11)), NodeId(1));
     meet(&restarted, &verifier, 2);
     verifier.open(&held).expect("nothing of the next session has come yet");
     verifier.open(&restarted.message(&message(0, 1)).frame()).expect("of the new session");
@@ -114,7 +115,8 @@ fn a_replayed_hello_changes_nothing() {
 
 #[test]
 fn a_refused_hello_begins_no_session() {
-    let (signer, verifier) = (Signer::new(identity(0, 10), NodeId(1)), Verifier::new(identity(1, 20)));
+    let signer = Signer::new(identity(NodeId(0), BootId(10)), NodeId(1));
+    let verifier = Verifier::new(identity(NodeId(1), BootId(20)));
     let opened = verifier.open(&signer.hello(&hello(1)).frame()).expect("a hello");
     let answer =
         HelloAnswer { known_disk: Some(78), refusal: Some(DiskRefusal::OldCopy("an old backup".to_owned())) };
@@ -128,8 +130,12 @@ fn a_refused_hello_begins_no_session() {
 fn each_kind_of_wrong_frame_is_refused_with_its_own_reason() {
     let (signer, verifier) = met();
     let (met_frame, fresh) = (signer.message(&message(0, 1)).frame(), message(0, 1));
-    let other_cluster = PeerIdentity { cluster: "shop".parse().expect("a name"), ..identity(0, 10) };
-    let forger = PeerIdentity { secret: Secret::new(&[7; 16]).expect("long enough"), ..identity(0, 10) };
+    let other_cluster =
+        PeerIdentity { cluster: "shop".parse().expect("a name"), ..identity(NodeId(0), BootId(10)) };
+    let forger = PeerIdentity {
+        secret: Secret::new(&[7; 16]).expect("long enough"),
+        ..identity(NodeId(0), BootId(10))
+    };
     let of = |identity: PeerIdentity, to| Signer::new(identity, NodeId(to)).message(&fresh).frame().to_vec();
     let mut newer = met_frame.to_vec();
     newer[3] = WIRE_VERSION + 1;
@@ -141,9 +147,9 @@ fn each_kind_of_wrong_frame_is_refused_with_its_own_reason() {
         (newer, "other_version", 412),
         (of(other_cluster, 1), "other_cluster", 412),
         (of(forger, 1), "not_authentic", 401),
-        (of(identity(0, 10), 2), "other_node", 412),
-        (of(identity(0, 10), 1), "stale_session", 409),
-        (of(identity(1, 10), 1), "malformed", 400),
+        (of(identity(NodeId(0), BootId(10)), 2), "other_node", 412),
+        (of(identity(NodeId(0), BootId(10)), 1), "stale_session", 409),
+        (of(identity(NodeId(1), BootId(10)), 1), "malformed", 400),
         (reply, "other_node", 412),
         (Vec::new(), "not_authentic", 401),
         (b"GET / HTTP/1.1".to_vec(), "not_authentic", 401),
@@ -185,7 +191,7 @@ fn a_stream_is_opened_by_a_member_in_its_session_and_once() {
     assert_eq!(verifier.verify_stream(&signature), Err(Rejected::Replayed { counter: 1 }));
     assert_eq!(verifier.verify_stream(""), Err(Rejected::NotAuthentic));
     assert_eq!(
-        verifier.verify_stream(&Signer::new(identity(0, 10), NodeId(1)).stream()),
+        verifier.verify_stream(&Signer::new(identity(NodeId(0), BootId(10)), NodeId(1)).stream()),
         Err(Rejected::Stale)
     );
     let of_a_message = signer.message_json(&message(0, 1)).signature;
@@ -201,9 +207,9 @@ fn an_answer_of_somebody_else_is_refused() {
     let (signer, verifier) = met();
     let opened = verifier.open(&signer.hello(&hello(3)).frame()).expect("a hello");
     let reply = verifier.reply(&opened, &hello(3), HelloAnswer::default()).frame();
-    let stranger = Signer::new(identity(0, 10), NodeId(2));
+    let stranger = Signer::new(identity(NodeId(0), BootId(10)), NodeId(2));
     assert!(matches!(stranger.accept(&hello(3), &reply), Err(Rejected::Malformed(_))), "it asked node-2");
-    let restarted = Signer::new(identity(0, 11), NodeId(1));
+    let restarted = Signer::new(identity(NodeId(0), BootId(11)), NodeId(1));
     assert_eq!(restarted.accept(&hello(3), &reply), Err(Rejected::Stale), "an earlier run asked");
     let message_frame = signer.message(&message(0, 1)).frame();
     assert!(signer.accept(&hello(3), &message_frame).is_err(), "it is no answer");
@@ -235,7 +241,7 @@ fn an_authentic_frame_with_nonsense_is_malformed() {
 
 #[test]
 fn identities_do_not_show_the_secret() {
-    assert!(format!("{:?}", Signer::new(identity(0, 10), NodeId(1))).contains("Secret(…)"));
+    assert!(format!("{:?}", Signer::new(identity(NodeId(0), BootId(10)), NodeId(1))).contains("Secret(…)"));
 }
 
 proptest! {
@@ -280,7 +286,7 @@ proptest! {
     /// Bytes that nobody signed are refused without a panic.
     #[test]
     fn hostile_bytes_are_not_authentic(tail in proptest::collection::vec(any::<u8>(), 0..300)) {
-        let verifier = Verifier::new(identity(1, 20));
+        let verifier = Verifier::new(identity(NodeId(1), BootId(20)));
         let head = [&b"MRF"[..], &[WIRE_VERSION, 3], b"lab"].concat();
         let status = refusal(&verifier, &[&head[..], &tail].concat()).status();
         prop_assert_eq!(status, 401);
@@ -295,8 +301,9 @@ fn nodes_understand_each_other_if_they_share_one_of_two_keys() {
     let both = || secret("a secret of the lab ").or(secret("a secret of the lab"));
     for known in ["a secret of the lab ", "a secret of the lab"] {
         for (from, to) in [(both(), secret(known)), (secret(known), both())] {
-            let signer = Signer::new(PeerIdentity { secret: from, ..identity(0, 10) }, NodeId(1));
-            let verifier = Verifier::new(PeerIdentity { secret: to, ..identity(1, 20) });
+            let signer =
+                Signer::new(PeerIdentity { secret: from, ..identity(NodeId(0), BootId(10)) }, NodeId(1));
+            let verifier = Verifier::new(PeerIdentity { secret: to, ..identity(NodeId(1), BootId(20)) });
             let hello = hello(1);
             let frame = signer.hello(&hello).frame();
             let frame = match verifier.open(&frame) {

@@ -78,7 +78,7 @@ pub(crate) fn apply(storage: &mut Storage, step: &Step) -> Result<(), WriteError
     match step {
         Step::Write(writes) => storage.write(writes),
         Step::Draft(snapshot) => {
-            let permit = storage.drafter().try_acquire().expect("nobody has it");
+            let permit = storage.draft_lock().try_acquire().expect("nobody has it");
             permit.write(snapshot.clone()).map(|draft| storage.adopt(draft))
         }
         Step::Tidy => storage.tidy(),

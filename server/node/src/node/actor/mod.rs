@@ -64,7 +64,7 @@ use crate::node::handle::request::{
 use crate::node::identity::ClusterIdentity;
 use crate::node::peers::PeerQueues;
 use crate::node::peers::acks::PeerAcks;
-use crate::storage::{Contradiction, Drafter};
+use crate::storage::{Contradiction, DraftLock};
 use crate::store::{AddressBook, ClusterClock, Store};
 
 /// Maximum time between two turns, so that the actor soon notices a disk that hangs.
@@ -92,7 +92,7 @@ pub(super) struct Actor {
     lease_guard: LeaseGuard,
     /// When this leader last asked its silent followers for an answer (`follower_probes.rs`).
     asked_at: Micros,
-    drafter: Drafter,
+    draft_lock: DraftLock,
     snapshot_due: SnapshotDue,
     out: Output,
     waiting: UnansweredRequests,

@@ -48,7 +48,7 @@ impl Actor {
         if self.node.applied_configuration().voters().is_empty() {
             return;
         }
-        let Some(permit) = self.drafter.try_acquire() else { return };
+        let Some(permit) = self.draft_lock.try_acquire() else { return };
         let index = self.node.last_applied();
         let term =
             self.node.log().term_at(index).expect("the last entry applied is in the log, or its snapshot's");

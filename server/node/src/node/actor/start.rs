@@ -19,14 +19,14 @@ use crate::node::peers::PeerQueues;
 use crate::node::peers::acks::PeerAcks;
 use crate::platform::{self, StoreStep};
 use crate::settings::NodeSettings;
-use crate::storage::{Drafter, Recovered};
+use crate::storage::{DraftLock, Recovered};
 use crate::store::Store;
 
 /// The parts of a node that exist before its actor.
 pub(in crate::node) struct ActorParts {
     pub(in crate::node) store: Store,
     pub(in crate::node) disk: DiskHandle,
-    pub(in crate::node) drafter: Drafter,
+    pub(in crate::node) draft_lock: DraftLock,
     pub(in crate::node) peers: PeerQueues,
     pub(in crate::node) peer_acks: PeerAcks,
     pub(in crate::node) identity: ClusterIdentity,
@@ -43,7 +43,7 @@ impl Actor {
         handle: &NodeHandle,
         parts: ActorParts,
     ) -> Actor {
-        let ActorParts { store, disk, drafter, peers, peer_acks, identity, inbox, arrivals, feed } = parts;
+        let ActorParts { store, disk, draft_lock, peers, peer_acks, identity, inbox, arrivals, feed } = parts;
         let mut out = Output::default();
         let epoch = Instant::now();
         let hard_state_on_disk = recovered.persistent.hard_state;
@@ -85,7 +85,7 @@ impl Actor {
             arrivals,
             inbox,
             epoch,
-            drafter,
+            draft_lock,
             out,
             changes,
         }

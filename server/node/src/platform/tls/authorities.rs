@@ -12,20 +12,20 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
-use super::{HandshakeFailed, Truster, provider};
+use super::{CheckedBy, HandshakeFailed, provider};
 use crate::platform::Socket;
 
 /// The certificate authorities that a client or a node trusts. Clones share them.
 #[derive(Clone, Debug)]
 pub struct Authorities {
     config: watch::Sender<Arc<ClientConfig>>,
-    truster: Truster,
+    checked_by: CheckedBy,
 }
 
 impl Authorities {
     /// None: no server is trusted. Enough for `http://` URLs.
     pub fn none() -> Authorities {
-        Authorities::of(RootCertStore::empty(), Truster::Client)
+        Authorities::of(RootCertStore::empty(), CheckedBy::Client)
     }
 
     /// The authorities that this machine trusts.
@@ -34,13 +34,13 @@ impl Authorities {
     /// When this machine has none, or they cannot be read.
     pub fn of_system() -> io::Result<Authorities> {
         let config = watch::Sender::new(config_of(builder().with_native_roots()?));
-        Ok(Authorities { config, truster: Truster::Client })
+        Ok(Authorities { config, checked_by: CheckedBy::Client })
     }
 
-    pub(crate) fn of(roots: RootCertStore, truster: Truster) -> Authorities {
+    pub(crate) fn of(roots: RootCertStore, checked_by: CheckedBy) -> Authorities {
         Authorities {
             config: watch::Sender::new(config_of(builder().with_root_certificates(roots))),
-            truster,
+            checked_by,
         }
     }
 
@@ -63,7 +63,7 @@ impl Authorities {
         };
         match handshake.await {
             Ok(stream) => Ok(Socket::Tls(Box::new(stream.into()))),
-            Err(error) => Err(HandshakeFailed::of(&error, self.truster)),
+            Err(error) => Err(HandshakeFailed::of(&error, self.checked_by)),
         }
     }
 

@@ -10,7 +10,7 @@ pub(crate) const KEY_TYPES: &str =
 
 /// Who checks a certificate. The advice depends on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Truster {
+pub(crate) enum CheckedBy {
     /// A command that asks nodes.
     Client,
     Node,
@@ -28,10 +28,10 @@ pub(crate) enum HandshakeFailed {
 }
 
 impl HandshakeFailed {
-    pub(super) fn of(error: &io::Error, truster: Truster) -> HandshakeFailed {
+    pub(super) fn of(error: &io::Error, checked_by: CheckedBy) -> HandshakeFailed {
         match error.get_ref().and_then(|inner| inner.downcast_ref()) {
             Some(error) => {
-                let (what, advice) = explain(error, "its certificate", truster);
+                let (what, advice) = explain(error, "its certificate", checked_by);
                 HandshakeFailed::Mistake { what, advice }
             }
             None => HandshakeFailed::Broken(error.to_string()),
@@ -40,17 +40,17 @@ impl HandshakeFailed {
 }
 
 /// Returns what is wrong, and how to mend it. `certificate` is the subject of the sentence, such as "its certificate".
-pub(crate) fn explain(error: &rustls::Error, certificate: &str, truster: Truster) -> (String, String) {
-    match (error, truster) {
+pub(crate) fn explain(error: &rustls::Error, certificate: &str, checked_by: CheckedBy) -> (String, String) {
+    match (error, checked_by) {
         (rustls::Error::InvalidCertificate(error), _) => {
-            let (what, advice) = explain_certificate(error, truster);
+            let (what, advice) = explain_certificate(error, checked_by);
             (format!("{certificate} {what}"), advice)
         }
-        (rustls::Error::InvalidMessage(_), Truster::Client) => (
+        (rustls::Error::InvalidMessage(_), CheckedBy::Client) => (
             "it does not speak TLS".to_owned(),
             "begin its URL with http://, or start it with its --tls-* flags".to_owned(),
         ),
-        (rustls::Error::InvalidMessage(_), Truster::Node) => (
+        (rustls::Error::InvalidMessage(_), CheckedBy::Node) => (
             "it does not speak TLS".to_owned(),
             "start all nodes with --tls-cert-file, --tls-key-file and --tls-ca-file, or none".to_owned(),
         ),
@@ -64,10 +64,10 @@ pub(crate) fn explain(error: &rustls::Error, certificate: &str, truster: Truster
     }
 }
 
-/// Returns what is wrong with a certificate, as a sentence without its subject, and how to mend it. `truster` says
+/// Returns what is wrong with a certificate, as a sentence without its subject, and how to mend it. `checked_by` says
 /// whether a client or a node has checked it: their flags differ.
-fn explain_certificate(error: &CertificateError, truster: Truster) -> (String, String) {
-    let flag = if truster == Truster::Client { "--ca-file" } else { "--tls-ca-file" };
+fn explain_certificate(error: &CertificateError, checked_by: CheckedBy) -> (String, String) {
+    let flag = if checked_by == CheckedBy::Client { "--ca-file" } else { "--tls-ca-file" };
     match error {
         CertificateError::UnknownIssuer => (
             "comes from an authority that is not trusted here".to_owned(),

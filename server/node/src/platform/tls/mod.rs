@@ -21,7 +21,7 @@ use super::{Socket, spawn_blocking};
 
 pub use authorities::Authorities;
 pub(crate) use expiry::{Expiry, verify_chain};
-pub(crate) use failure::{HandshakeFailed, KEY_TYPES, Truster, explain, span_in_words};
+pub(crate) use failure::{CheckedBy, HandshakeFailed, KEY_TYPES, explain, span_in_words};
 
 /// How long a handshake may take.
 pub(crate) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
