@@ -383,17 +383,11 @@ impl Attempts {
             return self.after_redirect(http, node, &reply, problem);
         }
         let pause = problem.retry_after_ms.map(Duration::from_millis);
+        // An earlier attempt with the same idempotency key is still in progress, and may take effect.
         let is_under_way = problem.code == "request_under_way";
         // Another membership change is in progress, and will end.
         let is_other_change_under_way = problem.code == "change_under_way";
-        // Retries do not help against a full disk. But if an earlier attempt may still wait there for room, a
-        // retry learns its outcome. A leader at its quota has looked for an earlier attempt already.
-        let is_full = reply.status == StatusCode::INSUFFICIENT_STORAGE
-            && (self.doubt_since.is_none() || problem.code == "quota_exceeded");
-        // No node answers with this status, so another program does, and a retry would not help.
-        let is_no_node = reply.status == StatusCode::NOT_IMPLEMENTED;
-        let is_temporary = reply.status.is_server_error() && !is_full && !is_no_node
-            || reply.status == StatusCode::TOO_MANY_REQUESTS;
+        let is_temporary = self.is_temporary(reply.status, &problem);
         if !is_temporary && !is_under_way && !is_other_change_under_way {
             return AfterAttempt::Fail(self.refused(problem));
         }
@@ -412,6 +406,20 @@ impl Attempts {
             None if is_under_way || is_other_change_under_way => AfterAttempt::AskAgain(pause),
             None => AfterAttempt::AskNext(pause),
         }
+    }
+
+    /// Whether an error with this status may go away if the request is sent again.
+    fn is_temporary(&self, status: StatusCode, problem: &ReportedProblem) -> bool {
+        // Retries do not help against a full disk. But if an earlier attempt may still wait there for room, a
+        // retry learns its outcome. A leader at its quota has looked for an earlier attempt already.
+        if status == StatusCode::INSUFFICIENT_STORAGE {
+            return self.doubt_since.is_some() && problem.code != "quota_exceeded";
+        }
+        // Nodes never send this status, so it comes from another program.
+        if status == StatusCode::NOT_IMPLEMENTED {
+            return false;
+        }
+        status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS
     }
 
     /// Handles an answer that did not come from a node. The other addresses may be right.

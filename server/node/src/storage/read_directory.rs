@@ -180,10 +180,13 @@ impl Reading {
         for name in names {
             let path = format!("{dir}/{name}");
             match segment_number(&name) {
+                // `state.json` says where the log begins. Without that file, every segment is read.
                 Some(number) if self.state.as_ref().is_none_or(|state| number >= state.first_segment) => {
                     segments.push((number, path));
                 }
+                // The log no longer needs this segment, but the node stopped before it was removed.
                 Some(_) => self.leftovers.push(path),
+                // If `log` existed beforehand, for example as a mount point, the first segment has the temporary name.
                 None if path == FIRST_DRAFT && may_be_draft && is_empty_log(files, LOG) => {
                     self.log_draft = Some(FIRST_DRAFT);
                     segments.push((1, path));

@@ -233,6 +233,11 @@ pub(super) enum AtOffset<'a> {
 }
 
 /// Reads the segment at offset `at`, where the record with this number should begin.
+///
+/// The record is checked from front to back: header, length, checksum, final `ff`, padding. A bad record counts as torn
+/// only if a power failure explains it (see the top of this file). For example, a record with a wrong checksum is torn
+/// if its last byte and everything after it are zeros. If another record follows, it was synced and may have been
+/// acknowledged, so it is damaged.
 pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> AtOffset<'_> {
     let rest = &segment[at.min(segment.len())..];
     let Some(first) = rest.iter().position(|byte| *byte != 0) else {
@@ -243,6 +248,7 @@ pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> At
     }
     let Some(header) = RecordHeader::decode(rest, seed) else {
         let bytes = &rest[..RECORD_HEADER.min(rest.len())];
+        // A complete header ends with `ff`, so a zero there means that the write stopped inside the header.
         if bytes.last() == Some(&0) && is_zero(&rest[bytes.len()..]) {
             return AtOffset::Torn("its header breaks off");
         }
@@ -263,6 +269,8 @@ pub(super) fn read_next(segment: &[u8], at: usize, seed: u32, number: u64) -> At
             if *last == 0 {
                 return AtOffset::Torn("its end is missing");
             }
+            // Sectors may reach the disk in any order. A value may contain zeros too, so the header says how many
+            // all-zero sectors to expect.
             if zero_sectors(body, (at + RECORD_HEADER) as u64) > header.zero_sectors {
                 return AtOffset::Torn("a sector in it is missing");
             }

@@ -56,6 +56,7 @@ impl<'a> Forecast<'a> {
     /// and the size counts the greatest. For example, a key costs 100, and a delete of it waits. A put that costs 150
     /// then adds 50. A command that certainly does not enlarge its key is admitted even beyond the quota.
     pub(crate) fn admit(&mut self, command: &'a [u8], quota: u64) -> bool {
+        // An entry that cannot be decoded does not change any key.
         let Ok(StoreCommand { at_ms, request, op }) = StoreCommand::decode(command) else { return true };
         let request = request.map(|request| request.key);
         self.time_ms = self.time_ms.max(at_ms);
@@ -73,6 +74,7 @@ impl<'a> Forecast<'a> {
         let pending = self.costs.get(key).copied();
         let stored_cost = stored.map_or(0, |record| cost(key, record.value.len()));
         let (least, greatest) = pending.unwrap_or((stored_cost, stored_cost));
+        // The condition can be checked in advance only if no waiting command may change the key.
         let will_fail = pending.is_none() && !op.condition().holds(stored.map(|record| record.mod_index));
         let after = match op {
             StoreOp::Put { value, .. } if !will_fail => cost(key, value.len()),
@@ -85,10 +87,13 @@ impl<'a> Forecast<'a> {
         }
         self.size += growth;
         if !will_fail {
+            // The command is certain to run if it cannot be a retry, and its condition cannot fail. Otherwise the key
+            // may also keep its earlier cost.
             let will_run = used_ms.is_none() && (pending.is_none() || *op.condition() == Condition::None);
             let least = if will_run { after } else { least.min(after) };
             self.costs.insert(key, (least, greatest.max(after)));
         }
+        // A retry of this command may arrive before it is applied, and must be recognised too.
         if used_ms.is_none()
             && let Some(request) = request
         {

@@ -132,9 +132,10 @@ impl ClusterView {
         }
     }
 
-    /// The fault of nodes that belong to several clusters. It lists the nodes of each, under the first thing that tells
+    /// Reports nodes that belong to several clusters. It lists the nodes of each, under the first thing that tells
     /// the clusters apart: their names, their identities, or their leaders.
     pub(super) fn different_clusters(&self) -> Option<String> {
+        // Strangers are listed by URL, because their ids may be the same as ours.
         let mut all: Vec<_> = self.answers().map(|status| (status.id.as_str(), status)).collect();
         for NodeAnswer { node, status } in self.strangers() {
             if let Ok(status) = status
@@ -151,9 +152,8 @@ impl ClusterView {
         let (_, first) = all[0];
         let has_one_name = all.iter().all(|(_, status)| status.cluster == first.cluster);
         let has_one_identity = all.iter().all(|(_, status)| status.identity == first.identity);
-        let has_one_branch = all.iter().all(|(_, status)| status.branch == first.branch);
         let mut clusters = BTreeMap::<_, Vec<_>>::new();
-        for (node, status) in all {
+        for &(node, status) in &all {
             let name = match (&status.identity, &status.leader_url) {
                 (Some(identity), _) if has_one_name && !has_one_identity => format!("identity {identity}"),
                 (_, Some(leader)) if has_one_name => format!("led by {leader}"),
@@ -163,20 +163,31 @@ impl ClusterView {
         }
         let each: Vec<_> =
             clusters.iter().map(|(name, nodes)| format!("{name}: {}", nodes.join(", "))).collect();
-        let is_only_given = self.strangers().any(|stranger| self.given.contains(&stranger.node.url))
-            && !self.strangers().any(|stranger| self.is_url_of_current_node(&stranger.node.url));
-        let advice = if is_only_given {
-            "name only one of them in --url"
-        } else if has_one_name && !has_one_branch {
-            "their --peers differ, so restart all with one list, and let a node that is still refused join with an \
-             empty directory. If some are copies, stop those"
-        } else {
-            "stop the wrong ones"
-        };
+        let advice = self.advice_on_strangers(&all);
         Some(format!(
             "these nodes belong to different clusters ({}): {advice}, or clients may write to both",
             each.join("; ")
         ))
+    }
+
+    /// What the operator should do about `all`, which are two or more nodes of different clusters.
+    fn advice_on_strangers(&self, all: &[(&str, &NodeStatus)]) -> &'static str {
+        // If no stranger runs at a member's address, only the user's list of URLs is wrong.
+        let is_only_given = self.strangers().any(|stranger| self.given.contains(&stranger.node.url))
+            && !self.strangers().any(|stranger| self.is_url_of_current_node(&stranger.node.url));
+        if is_only_given {
+            return "name only one of them in --url";
+        }
+        // A cluster splits into branches when its nodes, or copies of them, start with different `--peers`.
+        let (_, first) = all[0];
+        let has_one_name = all.iter().all(|(_, status)| status.cluster == first.cluster);
+        let has_one_branch = all.iter().all(|(_, status)| status.branch == first.branch);
+        if has_one_name && !has_one_branch {
+            "their --peers differ, so restart all with one list, and let a node that is still refused join with an \
+             empty directory. If some are copies, stop those"
+        } else {
+            "stop the wrong ones"
+        }
     }
 
     /// The machine of a removed node is free for other uses, unless clients are still sent there.
@@ -211,18 +222,21 @@ fn are_of_different_clusters(one: &NodeStatus, other: &NodeStatus) -> bool {
         return true;
     }
     let are_two_leaders = one.is_leader() && other.is_leader() && one.leader_url != other.leader_url;
-    if let (Some(first), Some(second)) = (&one.identity, &other.identity) {
-        // A copy of a directory has the identity of its original. But no cluster has a node twice, or two leaders in a
-        // term.
+    let (Some(first), Some(second)) = (&one.identity, &other.identity) else {
+        // Older versions have no identity. The only proof is then two leaders, of which neither succeeded the other.
+        return are_two_leaders && !may_have_deposed(one, other) && !may_have_deposed(other, one);
+    };
+    if first != second {
+        return true;
+    }
+    // A copy of a directory has the identity of its original. But a cluster never runs one node at two URLs, and never
+    // has two leaders in one term.
+    if one.id == other.id {
         let have_two_urls =
             matches!((one.own_url(), other.own_url()), (Some(here), Some(there)) if here != there);
-        let runs_twice = one.id == other.id && have_two_urls;
-        return first != second
-            || runs_twice
-            || are_two_leaders && (one.id == other.id || one.term == other.term);
+        return have_two_urls || are_two_leaders;
     }
-    // Older versions have no identity.
-    are_two_leaders && !may_have_deposed(one, other) && !may_have_deposed(other, one)
+    are_two_leaders && one.term == other.term
 }
 
 /// A deposed leader is still known to its successor, and has a lower term.

@@ -175,17 +175,20 @@ impl DiskIdentities {
         hello: &Hello,
     ) -> Result<DiskVerdict, DiskThreadEnded> {
         let Some(own) = self.own_disk.get() else { return Ok(DiskVerdict::Loading) };
+        // Another node has taken over the id or the address of this peer, so the peer must not come back.
         if self.addresses.is_retired(hello.disk_id) {
             let refusal = Some(DiskRefusal::Replaced(peer));
             return Ok(DiskVerdict::Answer(HelloAnswer { known_disk: None, refusal }));
         }
         let known_disk = own.disk.remember_peer(peer, hello.disk_id).await?;
         let has_another_disk = known_disk.is_some_and(|known| known != hello.disk_id);
+        // The peer knows that it lost its disk, and does not vote until it is admitted again. So its new disk is safe
+        // to accept.
         if hello.forgetful {
             lock(&own.replacements).insert((peer, hello.disk_id));
-        }
-        if hello.forgetful && self.node.is_ready() {
-            self.node.disk_lost(peer);
+            if self.node.is_ready() {
+                self.node.disk_lost(peer);
+            }
         }
         if has_another_disk && hello.fresh && !lock(&own.replacements).contains(&(peer, hello.disk_id)) {
             // If the peer is still asking whether its empty disk is new, it gets its answer. If it takes that disk for

@@ -86,6 +86,7 @@ fn follows(own: &Report, peer: &Report, list: &BTreeMap<NodeId, String>, found: 
     if !own.is_on_other_branch(peer) || own.leader.is_some() {
         return false;
     }
+    // Case 1: there is no data that could end up in the wrong cluster.
     if own.is_empty && own.members.is_empty() && own.branch.is_empty() {
         return true;
     }
@@ -100,10 +101,12 @@ fn follows(own: &Report, peer: &Report, list: &BTreeMap<NodeId, String>, found: 
     let own_strength = Strength::of(own, voters.clone());
     let peer_strength = Strength::of(peer, voters);
 
+    // Case 2. A branch with a majority can elect a leader, so this node does not return from it.
     let is_in_majority = own_strength.voter_count * 2 > peer.voters.len();
     if returns(own, peer) && !is_in_majority {
         return true;
     }
+    // Case 3. Only the weaker side moves, or the two nodes could swap their branches for ever.
     let is_one_cluster = is_at_listed_address(own, peer, list, found)
         && may_share_log(own, peer, list)
         && counts_for_its_branch(peer, own, list)

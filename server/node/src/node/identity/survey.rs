@@ -193,7 +193,8 @@ impl Survey {
 
         self.silent_join.remove(&own.authority);
         self.evidence.own_addresses.insert(own.authority.clone());
-        // An address at which this very process answers is another name of this node.
+        // An address at which this very process answers is another name of this node. A stranger may claim any of
+        // these names, so all must be known before the reports are judged.
         for (at, answer) in all.iter().zip(&answers) {
             if answer.as_ref().is_ok_and(|report| report.boot == own.boot) {
                 self.evidence.own_addresses.insert(at.clone());
@@ -210,6 +211,7 @@ impl Survey {
                 }
             };
             self.silent_join.remove(&at);
+            // The answer replaces the old evidence: the stranger at this address may be gone.
             let before = self.evidence.strangers.remove(&at);
             if own.is_foreign(&report) {
                 self.warn_of(&own, &at, &report);
@@ -218,6 +220,8 @@ impl Survey {
                     Some(before) if report.disk.is_none() && !before.is_foreign(&report) => before,
                     _ => report,
                 };
+                // Another cluster matters only if it overlaps with ours: it runs at an address that we were given, or
+                // it has a member at this node's address.
                 if known.contains(&at) || self.evidence.is_claimed_by(&report) {
                     self.evidence.strangers.insert(at, report);
                 }

@@ -11,18 +11,18 @@ use crate::node::peers::connection::PeerConnection;
 use crate::settings::{NodeSettings, PeerUrl, peers};
 use crate::wire::{ClusterId, MemberRequest};
 
-/// Returns the name of the cluster. `remembered` is that in the data directory, if there is one.
+/// Returns the name of the cluster. `remembered` is the name in the data directory, if there is one.
 ///
 /// `--cluster` comes first, then the remembered name, then a name derived from `--peers`. But if the remembered name
 /// was itself derived, and there is no `--join`, it is derived again from the current list.
 pub(crate) fn cluster_name(settings: &NodeSettings, remembered: Option<&str>) -> Result<ClusterId> {
     let derived = (!settings.peers.is_empty()).then(|| peers::derived_name(&settings.peers));
+    let relies_on_peers = derived.is_some() && settings.join_urls.is_empty();
     let name = match remembered {
-        // Another name from `--peers` means that the directory may be another cluster's. The storage refuses it then.
-        Some(name) if derived.is_none() || !settings.join_urls.is_empty() || !peers::is_derived(name) => {
-            Some(name.parse()?)
-        }
-        _ => derived,
+        // If `--peers` now gives another name, the directory may be another cluster's. The storage refuses it then.
+        Some(name) if relies_on_peers && peers::is_derived(name) => derived,
+        Some(name) => Some(name.parse()?),
+        None => derived,
     };
     settings.cluster.clone().or(name).context("the data directory is empty: give --peers or --join")
 }
