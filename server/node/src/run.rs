@@ -112,7 +112,11 @@ pub async fn serve(
             "there is no --client-token-file: whoever reaches {} can read, change and administer everything. {}, and the \
              peer secret protects only what nodes say to each other",
             settings.listen,
-            if tls { "TLS keeps no client out" } else { "Nothing is encrypted without --tls-cert-file" }
+            if tls {
+                "TLS does not keep clients out"
+            } else {
+                "Nothing is encrypted without --tls-cert-file"
+            }
         );
     }
 

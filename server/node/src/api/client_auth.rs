@@ -82,7 +82,7 @@ pub(super) async fn session(State(app): State<App>, headers: HeaderMap) -> Respo
     let mut response = StatusCode::NO_CONTENT.into_response();
     // If the client's token was removed just now, it gets no cookie. One for another token would outlast the removal.
     if let Some(token) = app.client_token.as_ref().and_then(|tokens| shown(tokens, &headers)) {
-        // Browsers send the origin of the page with each POST. Behind a proxy, its scheme is not that of this node.
+        // Browsers send the origin of the page with each POST. Behind a proxy, its scheme differs from this node's.
         let origin = headers.get(header::ORIGIN);
         let is_https = origin.map_or(app.tls.is_some(), |origin| origin.as_bytes().starts_with(b"https://"));
         let cookie = cookie_of(&token.session(), is_https);

@@ -81,7 +81,7 @@ pub(super) async fn relay(
 ) -> Response {
     let id = node.parse::<NodeId>().ok();
     let Some(url) = id.and_then(|id| app.url_of(id)) else {
-        let detail = format!("{node:?} is no node of this cluster");
+        let detail = format!("{node:?} is not a node of this cluster");
         return Problem::new(StatusCode::NOT_FOUND, "not_found", detail).into_response();
     };
     let is_relayed = RELAYED.contains(&path.as_str())

@@ -35,9 +35,9 @@ pub(super) fn condition_of(headers: &HeaderMap) -> Result<Condition, Problem> {
             Ok(Condition::IfMatch(indexes))
         }
         (None, Some(Tags::Any)) => Ok(Condition::IfNoneMatchAny),
-        (_, Some(Tags::These(_))) => {
-            Err(Problem::bad_request("If-None-Match of a write must be *: it asks that there be no such key"))
-        }
+        (_, Some(Tags::These(_))) => Err(Problem::bad_request(
+            "If-None-Match of a write must be *: it requires that the key does not exist",
+        )),
         // `If-Match` requires that the key exists, `If-None-Match: *` that it does not: both together never hold.
         (Some(_), Some(Tags::Any)) => Ok(Condition::IfMatch(Vec::new())),
     }

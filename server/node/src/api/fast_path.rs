@@ -53,7 +53,7 @@ impl Front {
 pub(super) fn protected(mut answer: Response) -> Response {
     let headers = answer.headers_mut();
     // A cache could return an old answer as the latest one. Nor may a cache keep a value and revalidate it by its ETag:
-    // after a cluster is created anew, the same tags stand for other values.
+    // after a cluster is created again, the same tags stand for other values.
     headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
     // A value may look like a page with scripts.
     headers.entry(header::X_CONTENT_TYPE_OPTIONS).or_insert(HeaderValue::from_static("nosniff"));

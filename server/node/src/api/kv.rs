@@ -151,7 +151,7 @@ async fn write(app: &App, head: &Parts, encoded: Encoded) -> Result<Response, Pr
         WriteResult::Malformed => Problem::new(
             StatusCode::INTERNAL_SERVER_ERROR,
             "malformed_entry",
-            "the entry in the log is no command: nothing was done",
+            "the entry in the log is not a command: nothing was done",
         )
         .into_response(),
     };
@@ -266,11 +266,11 @@ mod cursor {
             _ => (cursor, None),
         };
         let bytes = BASE64URL_NOPAD.decode(key.as_bytes()).map_err(|_| {
-            Problem::bad_request("this API never issues such a cursor: leave it out to start anew")
+            Problem::bad_request("this API never issues such a cursor: leave it out to start again")
         })?;
         if !cursor.is_empty() && digits != digits_in(cluster) {
             let detail =
-                "this cursor is from before a recovery, or of another cluster: leave it out to start anew";
+                "this cursor is from before a recovery, or of another cluster: leave it out to start again";
             return Err(Problem::new(StatusCode::GONE, "compacted", detail));
         }
         Ok(String::from_utf8_lossy(&bytes).into_owned())

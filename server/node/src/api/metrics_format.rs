@@ -1,4 +1,4 @@
-//! The two text formats of metrics: that of Prometheus, which every scraper understands, and OpenMetrics for scrapers
+//! The two text formats of metrics: the Prometheus one, which every scraper understands, and OpenMetrics for scrapers
 //! that ask for it.
 
 use axum::http::{HeaderMap, header};

@@ -123,7 +123,7 @@ fn events(
 }
 
 /// Returns where a watcher must continue if it waits for an index beyond the end of the log. The last change that its
-/// client has seen is then from another cluster, or from this one before it was created anew. Only the leader can tell,
+/// client has seen is then from another cluster, or from this one before it was recreated. Only the leader can tell,
 /// because this node's log may be behind.
 async fn next_index_of_cluster(app: &App, wanted: u64) -> Option<u64> {
     let here = app.node.status().await.ok()?;

@@ -43,7 +43,7 @@ pub struct BackupHead {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadBackup {
     /// They do not begin as one.
-    #[error("it is no backup: it does not begin with \"mini-raft backup\"")]
+    #[error("it is not a backup: it does not begin with \"mini-raft backup\"")]
     NotABackup,
     /// They have another version of the format.
     #[error(
@@ -186,7 +186,7 @@ fn append(part: &mut Vec<u8>, record: &impl Serialize) {
 /// Reads and checks a backup that comes in pieces of any size.
 #[derive(Debug, Default)]
 pub(crate) struct Decoder {
-    /// The bytes that have come, and are no whole record yet.
+    /// The bytes that have come, and are not a whole record yet.
     pending: Vec<u8>,
     /// The number of bytes before those.
     offset: u64,
@@ -217,7 +217,7 @@ impl Decoder {
         Ok(())
     }
 
-    /// The number of keys that were read, and that of all keys; `None` before the head.
+    /// The number of keys that were read, and the total; `None` before the head.
     pub(crate) fn progress(&self) -> Option<(u64, u64)> {
         self.head.as_ref().map(|head| (self.records.min(head.keys), head.keys))
     }

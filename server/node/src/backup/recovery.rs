@@ -48,7 +48,7 @@ pub enum RecoveryError {
     /// The backup is not whole.
     #[error(transparent)]
     Backup(#[from] BadBackup),
-    /// The data directory is none, is damaged, or is in use.
+    /// The directory is not a data directory, is damaged, or is in use.
     #[error(transparent)]
     Directory(#[from] UnusableDirectory),
     /// The snapshot in the data directory cannot be decoded.

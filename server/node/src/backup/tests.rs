@@ -99,7 +99,7 @@ fn a_backup_may_come_in_pieces_of_any_size() {
 }
 
 #[test]
-fn a_large_store_goes_in_small_parts_and_stays_that_of_one_moment() {
+fn a_large_store_goes_in_small_parts_and_shows_a_single_moment() {
     let mut store = Store::new();
     for index in 1..=5000 {
         let value = vec![1; if index <= 6 { VALUE_MAX } else { 0 }];

@@ -39,7 +39,7 @@ pub enum BackupFailure {
 
 impl ClusterClient {
     /// Writes a backup to `out`. It has every write that was acknowledged before this call. `progress` gets the number
-    /// of keys that have come, and that of all keys. The client's timeout limits each wait, not the whole backup.
+    /// of keys that have come, and the total. The client's timeout limits each wait, not the whole backup.
     ///
     /// # Errors
     /// What was written to `out` is then no backup.

@@ -84,7 +84,7 @@ impl FeedSubscription {
     }
 
     /// Watches the changes of all keys that begin with `prefix`. The stream continues after the event with the id
-    /// `last_event_id`, as that of a browser does when it connects again.
+    /// `last_event_id`, as a browser's does when it connects again.
     ///
     /// # Errors
     /// Says why there is no stream.

@@ -121,7 +121,7 @@ impl Http {
         Http { token: None, ..self.clone() }
     }
 
-    /// Whether this URL may be that of a proxy: it begins with `https://`, and no node has called it its own yet. What a
+    /// Whether this URL may belong to a proxy: it begins with `https://`, and no node has called it its own yet. What a
     /// client asks of a proxy, a node can serve too.
     pub(super) fn is_proxy(&self, url: &NodeUrl) -> bool {
         url.is_tls() && !self.tls_nodes().contains(url)
@@ -204,7 +204,7 @@ impl Http {
              MINI_RAFT_CLIENT_TOKEN_FILE"
         } else {
             "it does not accept the token that was shown: --client-token-file must name a file with the same token as \
-             that of the nodes"
+             the nodes use"
         }
     }
 }

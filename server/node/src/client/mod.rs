@@ -71,7 +71,7 @@ impl ClusterClient {
         ClusterClient { http, nodes, taken: Vec::new(), at: 0, timeout, report_wait: None }
     }
 
-    /// Keeps the client away from these URLs, whoever names them.
+    /// Keeps the client away from these URLs, even if a node names them.
     pub fn avoiding(self, taken: Vec<NodeUrl>) -> ClusterClient {
         ClusterClient { taken, ..self }
     }

@@ -186,7 +186,7 @@ impl ClusterClient {
             Ok(reply) if request.is_about_keys() && !reply.is_about_keys() => {
                 attempts.after_foreign_response(node, reply.status, request.repeat, self.nodes.len())
             }
-            // Who names one node for a stale read wants the keys of that node, and not those of its peers.
+            // A user who names one node for a stale read wants that node's keys, not its peers'.
             Ok(reply) if self.nodes.len() == 1 && has_applied_nothing(&reply) => {
                 AfterAttempt::Fail(attempts.unavailable(ReportedProblem::of(&reply).text()))
             }
@@ -383,7 +383,7 @@ impl Attempts {
             return self.after_redirect(http, node, &reply, problem);
         }
         let pause = problem.retry_after_ms.map(Duration::from_millis);
-        // An earlier attempt with the same idempotency key is still in progress, and may take effect.
+        // A request with the same idempotency key is still in progress. It may be an earlier attempt of this one.
         let is_under_way = problem.code == "request_under_way";
         // Another membership change is in progress, and will end.
         let is_other_change_under_way = problem.code == "change_under_way";

@@ -54,7 +54,7 @@ pub struct NodeStatus {
     /// A hash of its store: equal on nodes that have applied the same entries.
     #[serde(default)]
     pub digest: String,
-    /// Whether it lost its disk and does not count until the leader has admitted it anew.
+    /// Whether it lost its disk and does not count until the leader has admitted it again.
     #[serde(default)]
     pub forgetful: bool,
     /// Whether it has joined, and becomes a voter by itself when it has caught up.

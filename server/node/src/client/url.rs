@@ -16,7 +16,7 @@ pub struct NodeUrl(String);
 
 /// Why a text is not the URL of a node.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{text:?} is no URL of a node: {why}; one looks like http://127.0.0.1:8000")]
+#[error("{text:?} is not a node URL: {why}; one looks like http://127.0.0.1:8000")]
 pub struct NotAUrl {
     text: String,
     why: &'static str,
@@ -85,17 +85,17 @@ impl NodeUrl {
             Some(_) => return Err("only http and https are spoken"),
             None => return Err("it does not begin with http:// or https://"),
         };
-        let authority = uri.authority().ok_or("it names no host")?;
+        let authority = uri.authority().ok_or("the host is missing")?;
         if authority.as_str().contains('@') {
             return Err("it contains a user name");
         }
         if authority.host().is_empty() {
-            return Err("it names no host");
+            return Err("the host is missing");
         }
         // An `https://` URL may leave out the port, which is then 443.
         let has_default_port = scheme == "https" && authority.as_str() == authority.host();
         if authority.port_u16().is_none() && !has_default_port {
-            return Err("it names no port");
+            return Err("the port is missing");
         }
         Ok(NodeUrl(format!("{scheme}://{authority}")))
     }

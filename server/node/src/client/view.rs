@@ -32,7 +32,7 @@ pub struct ClusterView {
     others: Vec<NodeAnswer>,
     /// The URLs that the user gave.
     given: Vec<NodeUrl>,
-    /// The URLs of `nodes` at which a process runs that is no part of this cluster.
+    /// The URLs of `nodes` at which a process runs that is not part of this cluster.
     taken: Vec<NodeUrl>,
     /// Says which nodes answer at a given URL, but not at the address that the cluster has for them.
     misplaced: Vec<String>,
@@ -57,9 +57,10 @@ pub struct NodeAnswer {
 }
 
 /// Explains [`ClusterView::has_lost_its_majority`] to users, with what they can do.
-pub const LOST_MAJORITY: &str = "so many nodes have lost their disks that the others are no majority, and nobody can \
-     be elected any more. Empty no data directory. Stop all nodes, and let `mini-raft recover` make a new cluster from \
-     the directory of a survivor, as docs/operations.md says under \"If a majority of the disks is lost\"";
+pub const LOST_MAJORITY: &str = "so many nodes have lost their disks that the others are not a majority, and nobody \
+     can be elected any more. Do not empty any data directory. Stop all nodes, and let `mini-raft recover` make a \
+     new cluster from the directory of a survivor, as docs/operations.md says under \
+     \"If a majority of the disks is lost\"";
 
 /// The role of a node in the membership of its cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -142,8 +143,8 @@ impl ClusterView {
         self
     }
 
-    /// A node that joins has an empty disk too, but has lost nothing. Until it is accepted, it is no member, and knows
-    /// no voters.
+    /// A node that joins has an empty disk too, but has lost nothing. Until it is accepted, it is not a member, and
+    /// knows no voters.
     pub fn has_lost_its_disk(&self, status: &NodeStatus) -> bool {
         status.forgetful && !status.joining && (self.receives_log(&status.id) || !status.voters.is_empty())
     }
@@ -161,7 +162,7 @@ impl ClusterView {
     }
 
     /// The answers without a conflict, or all if there are no such answers. The term and the members of a stray node
-    /// are those of another cluster.
+    /// belong to another cluster.
     fn undisputed(&self) -> impl Iterator<Item = &NodeStatus> {
         let are_all_disputed = self.answers().all(|status| status.conflict.is_some());
         self.answers().filter(move |status| are_all_disputed || status.conflict.is_none())
@@ -205,7 +206,7 @@ impl ClusterView {
     }
 
     /// Whether the answers prove that no leader can be elected: a node with data names the voters, and half of them say
-    /// that they have lost their disks. Such nodes do not vote until a leader has admitted them anew.
+    /// that they have lost their disks. Such nodes do not vote until a leader has admitted them again.
     pub fn has_lost_its_majority(&self) -> bool {
         let survivors = self.answers().filter(|status| !status.forgetful && status.last_index > 0);
         let Some(NodeStatus { voters, .. }) = survivors.max_by_key(|status| status.last_index) else {
@@ -304,7 +305,7 @@ async fn ask<T: DeserializeOwned>(
         return Err(NoStatus::Failed(format!("{node} does not report its status: {}", problem.text())));
     }
     serde_json::from_slice(&reply.body).map_err(|error| {
-        NoStatus::Failed(format!("the program that answers at {node} is no node of mini-raft: {error}"))
+        NoStatus::Failed(format!("the program that answers at {node} is not a mini-raft node: {error}"))
     })
 }
 

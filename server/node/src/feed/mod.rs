@@ -1,7 +1,7 @@
 //! The feed: a live stream of what happens on a node, for programs that draw or record it (`GET /v1/events`).
 //!
 //! - `recorder`: turns what the core does into lines; the actor calls it.
-//! - [`line`]: the form of a line: that of a trace (`docs/formats.md`), with a number.
+//! - [`line`]: the format of a line: the same as in a trace (`docs/formats.md`), with a number.
 //! - `command`: writes a command of the store, and its result, in the form of a trace.
 //! - `view`: the current state of the node, with which a reader begins.
 //! - `ring`: keeps the last lines, for readers that are a little behind.

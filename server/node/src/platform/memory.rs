@@ -68,7 +68,7 @@ fn of_control_groups(read: impl Fn(&Path) -> Option<String>) -> Option<u64> {
         };
         for group in Path::new(group.trim_start_matches('/')).ancestors() {
             let texts = files.iter().filter_map(|file| read(&Path::new(root).join(group).join(file)));
-            // "max" is no number, and no limit.
+            // "max" is not a number, and means that there is no limit.
             limits.extend(texts.filter_map(|text| text.trim().parse::<u64>().ok()));
         }
     }

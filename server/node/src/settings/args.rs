@@ -31,11 +31,11 @@ pub struct NodeArgs {
     /// The data directory. Each node needs its own.
     #[arg(long, value_name = "DIR")]
     pub data: Option<String>,
-    /// The cluster's name [default: that of the data directory, or derived from --peers].
+    /// The cluster's name [default: the name in the data directory, or derived from --peers].
     #[arg(long, value_name = "NAME")]
     pub cluster: Option<String>,
     /// A file with the secret that all nodes share, at least 16 bytes [default, on 127.0.0.1 only: a secret of this
-    /// user]. It protects only the traffic between nodes and keeps no client out.
+    /// user]. It protects only the traffic between nodes and does not keep clients out.
     #[arg(long, value_name = "FILE")]
     pub peer_secret_file: Option<String>,
     /// A file with the token that clients must send, at least 16 visible characters, the same on all nodes [default:

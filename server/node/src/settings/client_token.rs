@@ -1,7 +1,7 @@
 //! The token that clients must send if one is set.
 //!
-//! Its file may hold a second token on a second line, while the token is being changed. A node accepts both. Whoever
-//! reads the file to send a token sends the first.
+//! Its file may hold a second token on a second line, while the token is being changed. A node accepts both. Only
+//! the first is ever sent.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -192,7 +192,7 @@ mod tests {
             assert_eq!(accepted(), [true, true]);
         }
         write(format!("{OLD}\n{NEW}\n{NEW}"));
-        assert_eq!(token.reload().expect("a repeated line is no further token").0, 2);
+        assert_eq!(token.reload().expect("a repeated line is not another token").0, 2);
         write(NEW.to_owned());
         token.clone().reload().expect("one token");
         assert_eq!((token.authorization(), accepted()), (format!("Bearer {NEW}"), [false, true]));

@@ -1,4 +1,4 @@
-//! What is wrong with settings, where, and how to mend it.
+//! What is wrong with settings, where, and how to fix it.
 
 use std::fmt;
 use std::path::PathBuf;

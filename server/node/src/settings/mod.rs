@@ -11,7 +11,7 @@
 //! - [`public_names`]: further names under which clients reach a node.
 //! - [`secret_file`], [`client_token`]: read the secret of the cluster and the token of its clients from files.
 //! - [`tls_files`]: reads the certificate, the key and the authorities.
-//! - [`mistakes`]: describe what is wrong, where, and how to mend it.
+//! - [`mistakes`]: describe what is wrong, where, and how to fix it.
 
 pub mod args;
 pub mod client_token;

@@ -35,7 +35,7 @@ pub struct PeerUrl {
 
 /// The error for a text that is not the URL of a node.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{text:?} is no address of a node: {why}")]
+#[error("{text:?} is not a node address: {why}")]
 pub struct BadPeerUrl {
     pub text: String,
     /// What is wrong with it.
@@ -59,15 +59,15 @@ fn parse_url(text: &str) -> Result<PeerUrl, &'static str> {
     if authority.contains('/') {
         return Err("it goes on after the host and the port");
     }
-    let (host, port) = authority.rsplit_once(':').ok_or("it names no port")?;
+    let (host, port) = authority.rsplit_once(':').ok_or("the port is missing")?;
     // `parse` alone would accept a plus sign.
     let has_only_digits = port.bytes().all(|byte| byte.is_ascii_digit());
     let port = match port.parse::<u16>() {
         Ok(port) if has_only_digits && port > 0 => port,
-        _ => return Err("its port is no number from 1 to 65535"),
+        _ => return Err("its port is not a number from 1 to 65535"),
     };
     if !is_host(host) {
-        return Err("its host is no name and no IP address");
+        return Err("its host is neither a name nor an IP address");
     }
     Ok(PeerUrl { host: host.to_ascii_lowercase(), port, is_tls })
 }
@@ -145,7 +145,7 @@ pub(super) fn list(text: &str) -> Result<Vec<Peer>, Vec<BadValue>> {
 fn parse_peer(part: &str) -> Result<Peer, Vec<BadValue>> {
     let advice = "write each node as in node-0=http://127.0.0.1:8000";
     let Some((id, url)) = part.split_once('=') else {
-        return Err(vec![BadValue::new(format!("{part:?} is no node"), advice)]);
+        return Err(vec![BadValue::new(format!("{part:?} is not a node"), advice)]);
     };
     let id = id.trim().parse().map_err(|_| BadValue::new(format!("no node is called {id:?}"), advice));
     let url = url.trim().parse().map_err(|bad: BadPeerUrl| BadValue::new(bad.to_string(), advice));
@@ -179,7 +179,7 @@ fn check_list(peers: &[Peer], wrong: &mut Vec<BadValue>) {
 /// Makes sure that a node may have this id.
 pub(super) fn within_range(id: NodeId) -> Result<NodeId, BadValue> {
     let advice = format!(
-        "a cluster has at most {PEERS_MAX} nodes: give one of node-0 to node-{}, also that of a removed node",
+        "a cluster has at most {PEERS_MAX} nodes: give one of node-0 to node-{}. A removed node's id can be reused",
         PEERS_MAX - 1
     );
     if (id.0 as usize) < PEERS_MAX { Ok(id) } else { Err(BadValue::new(format!("there is no {id}"), advice)) }
@@ -240,7 +240,7 @@ mod tests {
             assert!(bad.parse::<PeerUrl>().is_err(), "{bad}");
         }
         let without_port = "http://a".parse::<PeerUrl>().expect_err("there is no port");
-        assert_eq!(without_port.to_string(), "\"http://a\" is no address of a node: it names no port");
+        assert_eq!(without_port.to_string(), "\"http://a\" is not a node address: the port is missing");
     }
 
     #[test]
@@ -266,15 +266,15 @@ mod tests {
             complaints("node-00=http://a:1,b,node-1=ftp://a"),
             [
                 "no node is called \"node-00\"",
-                "\"b\" is no node",
-                "\"ftp://a\" is no address of a node: it does not begin with http:// or https://"
+                "\"b\" is not a node",
+                "\"ftp://a\" is not a node address: it does not begin with http:// or https://"
             ]
         );
         assert_eq!(
             complaints("x=nonsense,node-0=http://a:1,node-0=http://a:2"),
             [
                 "no node is called \"x\"",
-                "\"nonsense\" is no address of a node: it does not begin with http:// or https://",
+                "\"nonsense\" is not a node address: it does not begin with http:// or https://",
                 "node-0 is there twice"
             ]
         );

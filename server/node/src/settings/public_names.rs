@@ -55,12 +55,12 @@ impl PublicNames {
             // Otherwise the colon is part of an IPv6 address in brackets.
             Some((host, port)) if !port.ends_with(']') => {
                 let port = port.parse::<u16>().ok().filter(|port| *port > 0);
-                (host, port.ok_or("its port is no number from 1 to 65535")?)
+                (host, port.ok_or("its port is not a number from 1 to 65535")?)
             }
             _ => (authority, usual_port),
         };
         if !is_host(host) {
-            return Err("its host is no name and no IP address");
+            return Err("its host is neither a name nor an IP address");
         }
         let port = if port == usual_port { String::new() } else { format!(":{port}") };
         self.origins.push(format!("{scheme}://{host}{port}"));
@@ -80,7 +80,7 @@ pub(super) fn list(text: &str) -> Result<PublicNames, Vec<BadValue>> {
     for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
         if let Err(why) = names.add(part) {
             let advice = "give host names, as in kv, and origins, as in https://raft.example.com";
-            wrong.push(BadValue::new(format!("{part:?} is no public name: {why}"), advice));
+            wrong.push(BadValue::new(format!("{part:?} is not a public name: {why}"), advice));
         }
     }
     if wrong.is_empty() { Ok(names) } else { Err(wrong) }
@@ -116,8 +116,8 @@ mod tests {
                 "it is neither a host without a port nor an origin",
                 "an origin begins with http:// or https://",
                 "an origin has no path",
-                "its port is no number from 1 to 65535",
-                "its host is no name and no IP address",
+                "its port is not a number from 1 to 65535",
+                "its host is neither a name nor an IP address",
                 "it is neither a host without a port nor an origin",
             ]
         );

@@ -49,7 +49,7 @@ pub(super) fn size(text: &str) -> Result<u64, BadValue> {
     let bytes = number.zip(factor).and_then(|(number, factor)| number.checked_mul(factor));
     bytes.filter(|bytes| (1..=SIZE_MAX).contains(bytes)).ok_or_else(|| {
         BadValue::new(
-            format!("{text:?} is no size"),
+            format!("{text:?} is not a size"),
             "give a whole number above 0 with a unit, as in 512MiB or 2GiB",
         )
     })

@@ -149,7 +149,7 @@ fn open(path: &Path, advice: &str) -> Result<SecretFile, BadValue> {
         |error: io::Error| BadValue::new(format!("{} cannot be read: {error}", path.display()), advice);
     let metadata = fs::metadata(path).map_err(unreadable)?;
     if !metadata.is_file() || metadata.len() > SECRET_FILE_MAX {
-        let what = format!("{} is no file of at most {SECRET_FILE_MAX} bytes", path.display());
+        let what = format!("{} is not a file of at most {SECRET_FILE_MAX} bytes", path.display());
         return Err(BadValue::new(what, advice));
     }
     let file = fs::read(path).map_err(unreadable)?;

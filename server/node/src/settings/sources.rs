@@ -104,7 +104,7 @@ fn from_toml(
                 mistakes.push(BadValue::new("there is no such setting", advice).at(origin));
             }
             (Some(_), None) => {
-                let what = format!("a {} is no value of a setting", value.get_ref().type_str());
+                let what = format!("a {} is not a valid value for a setting", value.get_ref().type_str());
                 mistakes.push(BadValue::new(what, "give a text, a number, or a list of them").at(origin));
             }
             (Some(key), Some(text)) => {

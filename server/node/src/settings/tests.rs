@@ -168,19 +168,19 @@ fn every_mistake_is_named_at_once_with_its_origin() {
         user.mistakes(&["--config", text(&file), "--listen", "8000", "--lease-reads-drift-percent", "0"]);
     let expected = [
         "~/raft.toml:4: speed: there is no such setting; remove it, or use one of id, listen,",
-        "~/raft.toml:5: snapshot_every: a float is no value of a setting; give a text, a number,",
+        "~/raft.toml:5: snapshot_every: a float is not a valid value for a setting; give a text, a number,",
         "--id, MINI_RAFT_ID or id in the file: not given; say which node this is, as in --id node-0",
-        "~/raft.toml:7: peers: \"ftp://a:1\" is no address of a node: it does not begin with http:// or https://; write each node \
+        "~/raft.toml:7: peers: \"ftp://a:1\" is not a node address: it does not begin with http:// or https://; write each node \
          as in node-0=http://127.0.0.1:8000",
-        "~/raft.toml:7: peers: \"x\" is no address of a node: it does not begin with http:// or https://; write each node",
-        "--listen: \"8000\" is no address to listen on; give an IP address and a port, as in 127.0.0.1:8000",
+        "~/raft.toml:7: peers: \"x\" is not a node address: it does not begin with http:// or https://; write each node",
+        "--listen: \"8000\" is not an address to listen on; give an IP address and a port, as in 127.0.0.1:8000",
         "~/raft.toml:1: data: it is empty; give a path",
         "~/raft.toml:3: election_timeout_ms: 400 is not below 200; give the least and the greatest",
         "MINI_RAFT_HEARTBEAT_MS: \"soon\" is not such a number; give a whole number from 5 to 60000",
         "--lease-reads-drift-percent: \"0\" is not such a number; give a whole number of percent from 1 to 50",
         "MINI_RAFT_ENABLE_CHAOS: \"yes\" is neither true nor false; give true or false",
-        "MINI_RAFT_LOG_FORMAT: \"xml\" is no form of log lines; give text or json",
-        "~/raft.toml:6: log_filter: \"a=b=c\" is no filter; give a level",
+        "MINI_RAFT_LOG_FORMAT: \"xml\" is not a log format; give text or json",
+        "~/raft.toml:6: log_filter: \"a=b=c\" is not a filter; give a level",
     ];
     for (found, expected) in found.iter().zip(expected) {
         assert!(found.starts_with(expected), "{found}\n  is not\n{expected}");
@@ -295,10 +295,10 @@ fn a_secret_file_must_be_long_enough_and_not_writable_by_others() {
     assert!(found.contains("others may write ~/open; chmod 600 "), "{found}");
     let found = mistake(Path::new("/nowhere"));
     assert!(found.starts_with("--peer-secret-file: /nowhere cannot be read"), "{found}");
-    assert!(mistake(user.home.path()).contains("is no file of at most"));
-    let saved_anew = user.file("saved-anew", "\u{feff}a secret of the test \r\n\r\n");
-    fs::set_permissions(&saved_anew, fs::Permissions::from_mode(0o600)).expect("permissions");
-    let settings = user.settings(&with(&saved_anew).split(' ').collect::<Vec<_>>());
+    assert!(mistake(user.home.path()).contains("is not a file of at most"));
+    let saved_again = user.file("saved-again", "\u{feff}a secret of the test \r\n\r\n");
+    fs::set_permissions(&saved_again, fs::Permissions::from_mode(0o600)).expect("permissions");
+    let settings = user.settings(&with(&saved_again).split(' ').collect::<Vec<_>>());
     let plain = user.secret("plain", 0o600);
     let plain = user.settings(&with(&plain).split(' ').collect::<Vec<_>>());
     assert!(crate::wire::secret::same(&settings.secret, &plain.secret));
@@ -355,7 +355,7 @@ fn the_client_token_comes_from_the_named_file() {
     assert!(User::new().settings(&node(&[])).client_token.is_none());
     let two_words = user.secret("two-words", 0o600);
     let found = user.mistakes(&node(&["--client-token-file", text(&two_words), "--public-names", "a b"]));
-    assert!(found[0].starts_with("--public-names: \"a b\" is no public name"), "{found:#?}");
+    assert!(found[0].starts_with("--public-names: \"a b\" is not a public name"), "{found:#?}");
     let expected = "--client-token-file: ~/two-words: a token is one line of visible ASCII, without spaces; ";
     assert!(found[1].starts_with(expected), "{found:#?}");
 }

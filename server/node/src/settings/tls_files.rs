@@ -101,7 +101,7 @@ impl fmt::Debug for NodeTls {
 /// Reads the authorities that a client trusts from a PEM file.
 ///
 /// # Errors
-/// Says what is wrong with the file, and how to mend it.
+/// Says what is wrong with the file, and how to fix it.
 pub fn authorities_in(file: &Path) -> anyhow::Result<Authorities> {
     let (roots, _) =
         roots_in(file).map_err(|BadValue { what, advice }| anyhow::anyhow!("{what}; {advice}"))?;
@@ -215,7 +215,7 @@ fn instead(text: &str) -> String {
     let label = text.lines().find_map(|line| line.trim().strip_prefix("-----BEGIN ")?.strip_suffix("-----"));
     match (first_false_space(text), label) {
         (_, None) if text.contains(char::REPLACEMENT_CHARACTER) => {
-            " (it is no text, but perhaps DER or PKCS #12)".to_owned()
+            " (it is not text, but perhaps DER or PKCS #12)".to_owned()
         }
         (Some(cause), _) => format!(" ({cause})"),
         (None, Some(label)) => format!(" (it begins with {:?})", label.to_lowercase()),
@@ -230,7 +230,7 @@ fn text_in(file: &Path) -> Result<(String, u32), BadValue> {
     let metadata = fs::metadata(file).map_err(unreadable)?;
     if metadata.is_dir() || metadata.len() > FILE_MAX {
         return Err(BadValue::new(
-            format!("{} is no file of at most {FILE_MAX} bytes", file.display()),
+            format!("{} is not a file of at most {FILE_MAX} bytes", file.display()),
             advice,
         ));
     }

@@ -77,7 +77,7 @@ pub(super) fn address(text: &str) -> Result<SocketAddr, BadValue> {
     let advice = "give an IP address and a port, as in 127.0.0.1:8000";
     let numeric = text.strip_prefix("localhost:").map(|port| format!("127.0.0.1:{port}"));
     let address = SocketAddr::from_str(numeric.as_deref().unwrap_or(text))
-        .map_err(|_| BadValue::new(format!("{text:?} is no address to listen on"), advice))?;
+        .map_err(|_| BadValue::new(format!("{text:?} is not an address to listen on"), advice))?;
     if address.port() == 0 {
         return Err(BadValue::new("port 0 means any free port, so nobody would find this node", advice));
     }
@@ -99,7 +99,7 @@ pub(super) fn log_format(text: &str) -> Result<LogFormat, BadValue> {
     match text {
         "text" => Ok(LogFormat::Text),
         "json" => Ok(LogFormat::Json),
-        _ => Err(BadValue::new(format!("{text:?} is no form of log lines"), "give text or json")),
+        _ => Err(BadValue::new(format!("{text:?} is not a log format"), "give text or json")),
     }
 }
 
@@ -110,7 +110,7 @@ pub(super) fn log_filter(text: &str) -> Result<String, BadValue> {
         _ => {
             let advice =
                 "give a level (error, warn, info, debug, trace), or as in info,mini_raft_node::node=debug";
-            Err(BadValue::new(format!("{text:?} is no filter"), advice))
+            Err(BadValue::new(format!("{text:?} is not a filter"), advice))
         }
     }
 }

@@ -4,7 +4,7 @@ use super::args::NodeArgs;
 use super::mistakes::variable;
 use super::sources::meant_by;
 
-/// The keys of the variables that are no settings of a node.
+/// The keys of the variables that are not settings of a node.
 const OTHER_KEYS: [&str; 5] = ["config", "url", "dir", "ca_file", "proxy_login_file"];
 /// Words that show which setting a made-up name stands for.
 const TOPICS: [(&str, &str); 5] = [

@@ -34,7 +34,7 @@ pub struct KnownAddresses {
     /// The peers whose address in the book this node has left on its own, and not because `--peers` replaced it.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub redirected: BTreeSet<NodeId>,
-    /// The nodes that have an address, and are known to be no members. A list that changes only these moves nobody.
+    /// The nodes that have an address, and are known not to be members. A list that changes only these moves nobody.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub non_members: BTreeSet<NodeId>,
     /// The hash of the `--peers` that has last replaced the addresses of peers; empty if none has.

@@ -30,7 +30,7 @@ pub trait Files: Send + Sync {
     fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>>;
     /// Opens an existing file for writing, and keeps its content.
     fn open(&self, name: &str) -> io::Result<Box<dyn FileHandle>>;
-    /// Creates a directory. It is no error if the directory exists.
+    /// Creates a directory. It is not an error if the directory exists.
     fn make_dir(&self, dir: &str) -> io::Result<()>;
     /// Renames a file or directory. Replaces an existing file of the new name.
     fn rename(&self, from: &str, to: &str) -> io::Result<()>;

@@ -43,7 +43,7 @@ pub struct Inspection {
     pub segments: Vec<SegmentSummary>,
     /// The log entries after the snapshot.
     pub entries: Vec<Entry>,
-    /// The latest configuration in the log, with its entry. If the log has none, that of the snapshot, with the last
+    /// The latest configuration in the log, with its entry. If the log has none, the snapshot's, with the last
     /// entry that the snapshot covers.
     pub configuration: Option<(EntryId, Arc<Configuration>)>,
     /// What the next start will cut off or remove, and why the node will take no part in its cluster.

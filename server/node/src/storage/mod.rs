@@ -272,7 +272,7 @@ impl Storage {
         Ok((snapshot::SNAPSHOT_DRAFT, checksum))
     }
 
-    /// Returns the writer for snapshots of this node's own state, which works on any thread.
+    /// Returns the lock whose permit writes a snapshot of this node's own state, on any thread.
     pub fn draft_lock(&self) -> DraftLock {
         self.draft_lock.clone()
     }

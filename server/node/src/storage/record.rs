@@ -30,7 +30,7 @@ const ENTRY_HEAD_BYTES: usize = 1 + 8 + 8;
 const LENGTH_BYTES: usize = 4;
 const NODE_BYTES: usize = 4;
 const INCARNATION_BYTES: usize = 8;
-/// Room for the parts of a write that are no entries: hard state, snapshot and truncation.
+/// Room for the parts of a write that are not entries: hard state, snapshot and truncation.
 const OTHER_PARTS_BYTES_MAX: usize = 64;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -50,7 +50,7 @@ pub(crate) fn read_contents(files: &dyn Files) -> Result<DirectoryContents, Unus
     });
     let contradicted = reading.contradiction.map(|contradiction| {
         format!(
-            "{} contradicted entry {}: this is the history of {}, not that of the other nodes",
+            "{} contradicted entry {}: this is the history of {}, not of the other nodes",
             contradiction.leader, contradiction.index, state.node
         )
     });

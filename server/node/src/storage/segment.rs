@@ -166,7 +166,7 @@ impl RecordDraft {
         (self.bytes.len() + 1).next_multiple_of(ALIGNMENT) as u64
     }
 
-    /// Ends the record and returns its bytes. `offset` is its position in the segment, and `seed` that of
+    /// Ends the record and returns its bytes. `offset` is its position in the segment, and `seed` comes from
     /// [`SegmentHeader::seed_of`].
     pub(super) fn end(&mut self, seed: u32, number: u64, offset: u64) -> &[u8] {
         let parts_checksum = crc32c::crc32c_append(seed, &self.bytes[RECORD_HEADER..]);

@@ -159,7 +159,7 @@ impl Store {
     /// carry no command.
     ///
     /// # Panics
-    /// If the index is not greater than that of the last command.
+    /// If the index is not greater than the last command's.
     pub fn apply(&mut self, index: u64, command: &[u8]) -> ApplyEffect {
         self.apply_shared(index, &command.into())
     }

@@ -43,11 +43,11 @@ pub enum BadSnapshot {
     #[error("not a snapshot: {what}, at byte {at}")]
     Form {
         what: String,
-        /// The offset of the mistake, in bytes.
+        /// The offset of the damage, in bytes.
         at: usize,
     },
     /// The digest in the snapshot does not match the content.
-    #[error("a damaged snapshot: its digest is {expected:016x}, that of its content {found:016x}")]
+    #[error("a damaged snapshot: its digest is {expected:016x}, but its content hashes to {found:016x}")]
     Digest {
         /// The digest in the snapshot.
         expected: u64,

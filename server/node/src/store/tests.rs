@@ -178,7 +178,10 @@ fn a_request_that_could_not_be_remembered_is_not_proposed() {
     }
     assert!(count > 3, "only {count} are remembered");
     assert!(!store.lacks_room_for(&request(0, "r1"), 0), "a repeated one needs no room");
-    assert!(!store.lacks_room_for(&plain(delete("a", Condition::None)), 0), "nor does what is no request");
+    assert!(
+        !store.lacks_room_for(&plain(delete("a", Condition::None)), 0),
+        "nor does a command without a request key"
+    );
     let restored = Store::restore(&store.freeze().encode()).expect("a snapshot");
     assert_eq!(restored.requests_len() as u64, count, "a snapshot forgets none");
     // Later there is room again, even though nothing was applied in the meantime, and a new request can use it.
@@ -233,7 +236,7 @@ fn a_request_that_is_about_to_be_forgotten_needs_room_in_the_quota() {
     }
 }
 
-/// A value is in memory once: in its command, or in the last snapshot. Readers keep no snapshot alive.
+/// A value is in memory once: in its command, or in the last snapshot. Readers do not keep a snapshot alive.
 #[test]
 fn a_store_shares_its_values_and_lets_go_of_what_a_snapshot_replaces() {
     let mut store = Store::new();

@@ -32,7 +32,7 @@ pub struct ClusterId(String);
 
 /// A text that cannot name a cluster.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0:?} names no cluster: a name is 1 to 64 letters, digits, \"-\", \"_\" or \".\"")]
+#[error("{0:?} is not a cluster name: a name is 1 to 64 letters, digits, \"-\", \"_\" or \".\"")]
 pub struct BadClusterId(pub String);
 
 impl FromStr for ClusterId {

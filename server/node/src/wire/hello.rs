@@ -30,7 +30,7 @@ pub struct Hello {
     pub term: Term,
     /// The last entry of its log on stable storage.
     pub last_log: EntryId,
-    /// The node has lost its disk and knows it: it neither votes nor counts until it is admitted anew, and is not held
+    /// The node has lost its disk and knows it: it neither votes nor counts until it is admitted again, and is not held
     /// to what it acknowledged before. After it is admitted, this stays true until it restarts.
     pub forgetful: bool,
 }

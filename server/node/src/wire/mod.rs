@@ -13,7 +13,7 @@
 //! # Why a frame cannot be replayed
 //! A node draws a *boot id* at random when it starts, and numbers the hellos that it answers: the number is a
 //! *session*. A frame names the boot id of its receiver and the session, so what was recorded before the receiver
-//! started anew, or before its sender said its last hello, is stale. Within a session each frame has a *counter* of
+//! started again, or before its sender said its last hello, is stale. Within a session each frame has a *counter* of
 //! its own, and the receiver remembers which of the last 65,536 it has seen.
 //!
 //! A hello cannot be protected in this way, because its sender does not know the receiver's boot id and a session yet.

@@ -212,7 +212,7 @@ fn an_answer_of_somebody_else_is_refused() {
     let restarted = Signer::new(identity(NodeId(0), BootId(11)), NodeId(1));
     assert_eq!(restarted.accept(&hello(3), &reply), Err(Rejected::Stale), "an earlier run asked");
     let message_frame = signer.message(&message(0, 1)).frame();
-    assert!(signer.accept(&hello(3), &message_frame).is_err(), "it is no answer");
+    assert!(signer.accept(&hello(3), &message_frame).is_err(), "it is not an answer");
 }
 
 #[test]

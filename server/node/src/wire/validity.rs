@@ -30,7 +30,7 @@ fn check(message: &Message) -> Result<(), String> {
         }
         Body::PreVote(vote) => {
             if vote.campaign_term != message.term.next() {
-                return Err("campaign_term is not the term after that of the request".to_owned());
+                return Err("campaign_term is not the term after the request's term".to_owned());
             }
             check_entry("last_log", vote.last_log)
         }

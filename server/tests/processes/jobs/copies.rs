@@ -75,8 +75,8 @@ fn a_copy_that_names_a_node_of_its_original_grows_beside_it() {
     site.start("10.0.1.5", &join("node-4", "10.0.1.5", NEW[0]));
     until_voters(&mut site, "10.0.1.5", &[0, 1, 2, 4]);
     site.until_done(NEW[0], "mini-raft transfer node-4 --url http://10.0.1.1:8000");
-    site.nodes.until_logged(NEW[0], "the --peers of this node differs");
-    site.nodes.until_logged("10.0.1.5", "the --peers of this node differs");
+    site.nodes.until_logged(NEW[0], "have different --peers");
+    site.nodes.until_logged("10.0.1.5", "have different --peers");
 
     assert_have(&mut site, &MACHINES, "original");
     set(&mut site, MACHINES[2], "later");

@@ -76,7 +76,7 @@ impl ClusterView {
         broken
     }
 
-    /// Only links between such nodes are checked: any other node is reported as a fault already, or does not matter.
+    /// Only links between such nodes are checked: any other node is reported as a problem already, or does not matter.
     /// Without a leader, every node counts as a member.
     fn is_running_member(&self, id: &str) -> bool {
         let runs = self.answers().any(|status| status.id == id && status.loading.is_none());

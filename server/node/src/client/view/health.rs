@@ -131,13 +131,13 @@ impl ClusterView {
         ))
     }
 
-    /// The gravest fault that a node reports of itself.
+    /// The most serious problem that a node reports about itself.
     pub(super) fn fault_of(&self, status: &NodeStatus) -> Option<String> {
         let id = &status.id;
         if let Some(why) = status.contradiction.as_ref().or(status.conflict.as_ref()) {
             return Some(format!("{id}: {why}"));
         }
-        // The cluster does not depend on a node that is no member, unless that waits to be admitted.
+        // The cluster does not depend on a node that is not a member, unless that waits to be admitted.
         if self.leader().is_some() && !self.is_member(id) && !status.forgetful {
             return None;
         }
@@ -158,7 +158,7 @@ impl ClusterView {
         }
     }
 
-    /// The fault of a cluster in which some nodes require a token, and others do not.
+    /// Reports a cluster in which some nodes require a token, and others do not.
     fn unguarded_nodes(&self) -> Option<String> {
         let refuses_us = self.asks_for_token.iter().any(|(id, asks)| *asks && !self.is_removed(id));
         let is_any_guarded =

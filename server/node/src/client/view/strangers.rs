@@ -15,7 +15,7 @@ impl ClusterView {
         ClusterView { taken, ..ClusterView::default() }
     }
 
-    /// Asks these nodes, the other members, and whoever answers at the URLs that the user has `given`.
+    /// Asks these nodes, the other members, and any node that answers at the URLs that the user has `given`.
     #[must_use]
     pub async fn with_cluster(
         mut self,
@@ -40,7 +40,7 @@ impl ClusterView {
         self
     }
 
-    /// The URLs at which nodes of the cluster of `own` see a leader, apart from that of the known leader.
+    /// The URLs at which nodes of the cluster of `own` see a leader, apart from the known leader's URL.
     fn other_leader_urls(&self, http: &Http, own: &NodeStatus) -> Vec<NodeUrl> {
         let Some(known) = self.leader().and_then(|leader| leader.leader_url.as_ref()) else {
             return Vec::new();
@@ -61,7 +61,7 @@ impl ClusterView {
         self.answers().any(|status| are_of_different_clusters(status, other))
     }
 
-    /// Whether a process that is no part of this cluster runs at this URL.
+    /// Whether a process that is not part of this cluster runs at this URL.
     pub fn has_stranger_at(&self, url: &NodeUrl) -> bool {
         self.taken.contains(url) || self.strangers().any(|stranger| stranger.node.url == *url)
     }
@@ -108,7 +108,7 @@ impl ClusterView {
         }
     }
 
-    /// Asks at those of the URLs that were not asked yet, and adds the answers to `others`.
+    /// Asks at the URLs that were not asked yet, and adds the answers to `others`.
     async fn ask_others(&mut self, http: &Http, urls: &[NodeUrl], within: Duration) {
         let mut new: Vec<&NodeUrl> = Vec::new();
         for url in urls {

@@ -24,7 +24,7 @@ impl Actor {
         let sender = message.from;
         self.step(Input::Message(message));
         if was_leaving && self.node.role() != RoleName::Leader && self.node.current_term() == term {
-            tracing::info!(to = %sender, "this node is no voter any more, and hands leadership over");
+            tracing::info!(to = %sender, "this node is no longer a voter, and hands leadership over");
             self.out.messages.push(Message {
                 from: self.node.id(),
                 to: sender,

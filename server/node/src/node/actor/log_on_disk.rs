@@ -96,7 +96,7 @@ mod tests {
 
     /// Otherwise the peers would take this disk for an old copy and refuse the node, and its process would end.
     #[test]
-    fn what_was_acknowledged_is_on_the_disk_while_a_snapshot_is_on_its_way_there() {
+    fn acknowledged_entries_are_on_the_disk_while_a_snapshot_is_on_its_way_there() {
         let mut follower = Follower::new();
         let write = follower.hears(entries(1, 3));
         assert_eq!(follower.log.end(), EntryId::ZERO, "nothing is written yet");

@@ -85,7 +85,7 @@ impl SnapshotDue {
         self.log.memory_bytes += bytes + ENTRY_BYTES;
     }
 
-    /// Starts to count anew: a snapshot of everything applied was begun, or has come from the leader.
+    /// Starts to count from zero: a snapshot of everything applied was begun, or has come from the leader.
     pub(super) fn begun(&mut self, store_size: u64) {
         self.replaced = Some(std::mem::take(&mut self.log).memory_bytes);
         self.store_sizes = [store_size, self.store_sizes[0]];

@@ -94,7 +94,7 @@ impl Actor {
             spawn_blocking(move || drop(replaced));
         }
         let covered = self.node.log().snapshot_id();
-        // Whoever asked while this snapshot was under way waits for the next one.
+        // A request that came while this snapshot was under way waits for the next one.
         for (_, responder) in self.waiting.snapshots.extract_if(.., |(wanted, _)| *wanted <= covered.index) {
             responder.tell(Ok(covered));
         }

@@ -31,7 +31,7 @@ pub struct ActorStatus {
     pub outgoing: Vec<NodeId>,
     /// The servers that get the log, but have no vote.
     pub learners: Vec<NodeId>,
-    /// Whether this server lost its disk and was not admitted anew yet.
+    /// Whether this server lost its disk and was not admitted again yet.
     pub forgetful: bool,
     /// Why this node takes no part: a leader contradicted entries that it has committed. `None` if none did.
     pub contradiction: Option<String>,
@@ -90,7 +90,7 @@ pub struct PeerProgress {
     pub match_index: Index,
     /// `next_index` of Figure 2.
     pub next_index: Index,
-    /// Whether it lost its disk and was not admitted anew yet.
+    /// Whether it lost its disk and was not admitted again yet.
     pub forgetful: bool,
 }
 

@@ -100,8 +100,8 @@ pub(super) fn decide(node: EmptyNode, answers: &Answers) -> Decision {
     }
 }
 
-/// Whether the node `id` is no voter of an existing cluster, and a majority of the voters has answered. It then need not
-/// wait for the other listed nodes, which may have been removed long ago.
+/// Whether the node `id` is not a voter of an existing cluster, and a majority of the voters has answered. It then
+/// need not wait for the other listed nodes, which may have been removed long ago.
 pub(super) fn can_be_added(id: NodeId, answers: &Answers) -> bool {
     let Ok(Some(voters)) = voters_of_existing_cluster(answers) else { return false };
     let answered = voters.len() - silent_among(voters.iter().copied(), answers).len();
@@ -174,7 +174,7 @@ fn no_running_peer_failed(answers: &Answers) -> Result<(), WaitReason> {
     Ok(())
 }
 
-/// Those of the `nodes` that have not answered, or are not listed.
+/// The `nodes` that have not answered, or are not listed.
 fn silent_among(nodes: impl Iterator<Item = NodeId>, answers: &Answers) -> Vec<NodeId> {
     nodes.filter(|node| !matches!(answers.get(node), Some(Answer::Empty | Answer::HasLog { .. }))).collect()
 }

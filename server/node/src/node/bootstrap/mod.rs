@@ -15,7 +15,7 @@
 //! A node that lost its disk may have voted and acknowledged entries, and no longer knows it. If it took part as if
 //! nothing had happened, two leaders could win one term, and committed entries could be lost. Only its peers can tell:
 //! each durably remembers the first disk of every other node that said hello to it ([`PeerAuth`]). If one of them knows
-//! another disk, the node neither votes nor counts until the leader has admitted it anew (see `HardState::forgetful` in
+//! another disk, the node neither votes nor counts until the leader admits it again (see `HardState::forgetful` in
 //! the core).
 //!
 //! A *majority of the other voters* is enough to rule that out. What the node acknowledged with an earlier disk counted only
@@ -103,7 +103,8 @@ pub(super) async fn run(
     let first_voters = match ask_until_decided(settings, recovered.disk_id, peer_auth, addresses).await {
         Start::LostDisk => {
             tracing::warn!(
-                "this node has lost its disk: it only learns until it is admitted anew, with `mini-raft members --add NODE`"
+                "this node has lost its disk: it only learns until it is admitted again, with \
+                 `mini-raft members --add NODE`"
             );
             if !recorded.is_empty() {
                 disk.record_first_voters(Vec::new()).await;

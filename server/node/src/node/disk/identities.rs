@@ -27,8 +27,8 @@ const ADVICE_IF_REPLACED: &str = "If its successor runs on another machine, keep
 /// What an operator can do about a node that lacks data which it once had.
 const ADVICE_IF_DATA_LOST: &str = "Check that --data names the latest directory of this node, and that its disk is \
      mounted. If a majority of the nodes is refused, run `mini-raft recover` on the directory of another node \
-     (docs/operations.md). Otherwise move the data directory aside, and restore no copy: with --join URL, the node then \
-     catches up as a learner";
+     (docs/operations.md). Otherwise move the data directory aside, and do not restore a copy: with --join URL, the \
+     node then catches up as a learner";
 
 /// What this node knows about its own disk and those of its peers.
 pub(in crate::node) struct DiskIdentities {
@@ -48,7 +48,7 @@ struct OwnDisk {
     /// Whether an earlier start has founded a cluster of this node alone, which has no other member.
     has_founded_alone: bool,
     status_at_start: DiskStatus,
-    /// Whether the node came back without its earlier disk, and was not admitted anew before this start. Its hellos
+    /// Whether the node came back without its earlier disk, and was not admitted again before this start. Its hellos
     /// then say `forgetful` until the next start, even if it is admitted meanwhile.
     came_back: AtomicBool,
     probation: Probation,
@@ -197,7 +197,7 @@ impl DiskIdentities {
             return Ok(DiskVerdict::NoSession { known_disk });
         }
         // A peer that lost its disk is not held to its acknowledgements. They stay known, because its old disk may come
-        // back. An empty log alone is no excuse: a copy of the known disk may be from before its first entry.
+        // back. An empty log does not prove a loss: a copy of the known disk may be from before its first entry.
         let has_lost_disk = (hello.fresh && has_another_disk) || hello.forgetful;
         let refusal = if has_lost_disk {
             None

@@ -68,9 +68,9 @@ impl ReadingGauge {
 
 /// The file system with a node's data directory.
 pub enum Directory {
-    /// That of the operating system, with simulated faults if there are any.
+    /// The real file system, with simulated faults if there are any.
     Real(Option<Arc<Faults>>),
-    /// That of a simulated machine.
+    /// The file system of a simulated machine.
     Simulated(Box<dyn Files>),
 }
 

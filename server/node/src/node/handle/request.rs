@@ -98,7 +98,7 @@ pub(in crate::node) struct DiskStatus {
     pub(in crate::node) term: Term,
     /// The last entry of its log on stable storage.
     pub(in crate::node) last_log: EntryId,
-    /// Whether it has lost its disk and was not admitted anew yet.
+    /// Whether it has lost its disk and was not admitted again yet.
     pub(in crate::node) forgetful: bool,
 }
 

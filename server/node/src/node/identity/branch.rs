@@ -137,7 +137,7 @@ impl<'a> Strength<'a> {
     }
 }
 
-/// Whether `own` takes `node` as evidence for the branch that `node` is on. An empty node may be none: it can be on the
+/// Whether `own` takes `node` as evidence for the branch that `node` is on. An empty node may mislead: it can be on the
 /// branch of an original, and repeat the list of its copy.
 fn counts_for_its_branch(node: &Report, own: &Report, list: &BTreeMap<NodeId, String>) -> bool {
     node.branch == hash_of(list) || has_log(node, own) || (!node.is_empty && own.identity.is_none())
@@ -157,7 +157,7 @@ fn is_at_listed_address(
     has_found_itself || is_found_by_peer
 }
 
-/// Whether this node may take its log to the branch of the peer. A log from a third branch may be that of a copy. Only
+/// Whether this node may take its log to the branch of the peer. A log from a third branch may come from a copy. Only
 /// the operator can vouch for it, by giving both nodes the same list.
 fn may_share_log(own: &Report, peer: &Report, list: &BTreeMap<NodeId, String>) -> bool {
     let origin = own.former_branch.as_ref().unwrap_or(&own.branch);
@@ -174,10 +174,11 @@ fn agree(one: &Report, other: &Report) -> bool {
 /// each voter that `node` names.
 fn agree_on_voters_of(node: &Report, peer: &Report) -> bool {
     // The peer has reached this very process under that id.
-    let is_no_copy = peer.reached.get(&node.id) == Some(&node.boot);
+    let is_same_process = peer.reached.get(&node.id) == Some(&node.boot);
     for voter in &node.voters {
-        // A node that is proven to be no copy may have missed the removal of a dead voter.
-        let may_be_removed = is_no_copy && !peer.voters.contains(voter) && !node.reached.contains_key(voter);
+        // A node that is proven not to be a copy may have missed the removal of a dead voter.
+        let may_be_removed =
+            is_same_process && !peer.voters.contains(voter) && !node.reached.contains_key(voter);
         if !may_be_removed && !agree_on(*voter, node, peer) {
             return false;
         }

@@ -277,7 +277,7 @@ impl Survey {
         let origin = if stranger.succeeds(own) { ", which `mini-raft recover` made of this one" } else { "" };
         let warning = if own.is_on_other_branch(stranger) {
             format!(
-                "{flag}the --peers of this node differs from that of {at}, so they refuse each other. Unless one of \
+                "{flag}this node and {at} have different --peers, so they refuse each other. Unless one of \
                  them is a copy, restart every node with one list; a node that is still refused needs an empty directory"
             )
         } else {

@@ -218,7 +218,7 @@ impl Addresses {
         });
     }
 
-    /// Whether the address of this peer is that of a move which the cluster has not committed.
+    /// Whether the address of this peer comes from a move which the cluster has not committed.
     pub(super) fn is_redirected(&self, peer: NodeId) -> bool {
         let known = self.known.borrow();
         let is_unlisted = match (known.local.get(&peer), known.listed.get(&peer)) {

@@ -108,7 +108,7 @@ fn no_answer(error: anyhow::Error) -> CallError {
 /// Reads the problem document of an answer whose status is not 200.
 pub(super) fn error_of(status: StatusCode, body: &[u8]) -> CallError {
     let Ok(Document { code, detail, leader_url }) = serde_json::from_slice(body) else {
-        return CallError::NoAnswer(format!("status {status}, from a program that is no node"));
+        return CallError::NoAnswer(format!("status {status}, from a program that is not a node"));
     };
     let detail = detail.chars().filter(|character| !character.is_control()).take(DETAIL_MAX).collect();
     match (code.as_str(), leader_url.and_then(|url| url.parse::<PeerUrl>().ok())) {

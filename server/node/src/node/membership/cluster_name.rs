@@ -85,7 +85,7 @@ async fn name_at(settings: &NodeSettings, member: &str) -> Result<Result<(Cluste
             {
                 Ok((name, status.branch.unwrap_or_default()))
             } else {
-                Err(CallError::NoAnswer("its status names no cluster".to_owned()))
+                Err(CallError::NoAnswer("its status does not name a cluster".to_owned()))
             }
         }
         Ok((status, body)) => Err(error_of(status, &body)),

@@ -95,7 +95,7 @@ impl Application {
     }
 
     /// If this node may be at several addresses, takes the first at which it finds itself: the one that the cluster
-    /// knows, that of an unfinished move, or that in `--peers`. Returns whether the question is settled.
+    /// knows, the one of an unfinished move, or the one in `--peers`. Returns whether the question is settled.
     async fn choose_own_address(&self) -> bool {
         if self.has_fixed_address {
             return true;
@@ -110,7 +110,7 @@ impl Application {
         if is_as_listed || candidates.len() == 1 {
             return true;
         }
-        // A new disk may be a stray with the id of a member, and the list of an earlier start may be that of a node
+        // A new disk may be a stray with the id of a member, and the list of an earlier start may come from a node
         // which was replaced since. Neither may claim an address until the cluster treats it as that member.
         let has_only_old_list = addresses.proposed().is_empty() && !addresses.has_moved();
         if (self.has_never_counted || has_only_old_list) && !self.is_ready().await {

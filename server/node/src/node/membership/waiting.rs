@@ -48,7 +48,7 @@ fn describe_wait(membership: &Membership, status: &ActorStatus) -> String {
         ActorStatus { contradiction: Some(why), .. } | ActorStatus { conflict: Some(why), .. } => why.clone(),
         ActorStatus { disk_full: true, .. } => "it waits for room on its disk".to_owned(),
         ActorStatus { leader: None, .. } if !status.members().contains(&id) => {
-            "it is no member, and waits for a leader to add it".to_owned()
+            "it is not a member, and waits for a leader to add it".to_owned()
         }
         ActorStatus { leader: None, .. } => format!(
             "it waits for a leader, which needs a majority of the voters, and must reach this node at {}. If the \

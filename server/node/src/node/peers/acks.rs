@@ -67,7 +67,7 @@ impl PeerAcks {
                 last.index
             ));
         }
-        // The peer's term may not be durable yet, but that of its last entry is.
+        // The peer's term may not be durable yet, but the term of its last entry is.
         *acknowledged = (*acknowledged).max(Acknowledged { term: last.term, index: last.index });
         None
     }
@@ -186,7 +186,7 @@ mod tests {
         let peer_acks = after(&[acknowledged(6, 100), said(7, Body::RequestVote(asks))]);
         peer_acks.disk_lost(PEER, Term(6));
         assert!(!is_welcome(&peer_acks, 5, (5, 200)), "a copy of the old disk");
-        assert!(is_welcome(&peer_acks, 6, (6, 120)), "admitted anew in term 6");
+        assert!(is_welcome(&peer_acks, 6, (6, 120)), "admitted again in term 6");
         let peer_acks = after(&[acknowledged(6, 100)]);
         peer_acks.disk_lost(PEER, Term(6));
         assert!(!is_welcome(&peer_acks, 6, (6, 99)), "a copy of the old disk");

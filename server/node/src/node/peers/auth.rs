@@ -258,7 +258,7 @@ impl PeerAuth {
         if self.0.cluster.can_judge(peer) {
             let knows_another = reply.known_disk.is_some_and(|known| known != hello.disk_id);
             if knows_another && let Some(why) = &reply.refusal {
-                // Its acknowledgements may be those of another cluster, so they must not end this node.
+                // Its acknowledgements may belong to another cluster, so they must not end this node.
                 bail!(
                     "{peer} may have the data of another cluster of the same name, and refuses this node: {why}"
                 );

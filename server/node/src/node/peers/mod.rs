@@ -4,7 +4,7 @@
 //! A message that cannot be sent now is dropped, as a network drops messages: the core sends again what matters.
 //!
 //! A task connects to the current address of its peer, and passes each new address book to it (`membership`). It stops
-//! trying to reach a node that is no member, unless there is a message for it.
+//! trying to reach a node that is not a member, unless there is a message for it.
 //!
 //! Two rules here protect against old copies of a data directory (`peers/acks.rs`):
 //!
@@ -272,7 +272,7 @@ impl PeerLink {
         }
     }
 
-    /// Waits while the peer is no member, and there is no message for it.
+    /// Waits while the peer is not a member, and there is no message for it.
     async fn until_needed(&mut self) {
         let peer = self.peer;
         // A node that knows no voters yet cannot tell who is a member.

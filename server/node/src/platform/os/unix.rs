@@ -63,7 +63,7 @@ pub(crate) fn write_at(file: &File, bytes: &[u8], offset: u64) -> io::Result<usi
 /// Allocates disk space for an empty file, if the file system supports that.
 pub(crate) fn allocate(file: &File, bytes: u64) -> io::Result<()> {
     // This mark makes btrfs overwrite the file in place. Otherwise, it writes to a new place each time, and needs free
-    // space for that. It keeps no checksums of a marked file, but the log has its own. Most other file systems have no
+    // space for that. It does not checksum a marked file, but the log has its own. Most other file systems have no
     // such mark and need none.
     #[cfg(target_os = "linux")]
     {

@@ -94,7 +94,7 @@ pub(crate) fn verify_chain(
     verify_server_cert_signed_by_trust_anchor(&own, &roots, &chain[1..], time, algorithms)
 }
 
-/// Reads the end of a certificate's validity (RFC 5280, 4.1). The TLS library drops that of an authority.
+/// Reads the end of a certificate's validity (RFC 5280, 4.1). The TLS library drops it for an authority.
 ///
 /// ```text
 /// certificate = [signed part, algorithm, signature]

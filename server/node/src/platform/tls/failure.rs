@@ -1,4 +1,4 @@
-//! Why a handshake fails or a certificate is refused, in words, and how to mend it.
+//! Why a handshake fails or a certificate is refused, in words, and how to fix it.
 
 use std::io;
 
@@ -19,7 +19,7 @@ pub(crate) enum CheckedBy {
 /// The other end has accepted the connection, but there is no TLS on it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum HandshakeFailed {
-    /// Another attempt will fail too, until somebody mends the cause.
+    /// Another attempt will fail too, until somebody fixes the cause.
     #[error("{what}; {advice}")]
     Mistake { what: String, advice: String },
     /// The connection broke, or the other end was too slow.
@@ -39,7 +39,7 @@ impl HandshakeFailed {
     }
 }
 
-/// Returns what is wrong, and how to mend it. `certificate` is the subject of the sentence, such as "its certificate".
+/// Returns what is wrong, and how to fix it. `certificate` is the subject of the sentence, such as "its certificate".
 pub(crate) fn explain(error: &rustls::Error, certificate: &str, checked_by: CheckedBy) -> (String, String) {
     match (error, checked_by) {
         (rustls::Error::InvalidCertificate(error), _) => {
@@ -64,7 +64,7 @@ pub(crate) fn explain(error: &rustls::Error, certificate: &str, checked_by: Chec
     }
 }
 
-/// Returns what is wrong with a certificate, as a sentence without its subject, and how to mend it. `checked_by` says
+/// Returns what is wrong with a certificate, as a sentence without its subject, and how to fix it. `checked_by` says
 /// whether a client or a node has checked it: their flags differ.
 fn explain_certificate(error: &CertificateError, checked_by: CheckedBy) -> (String, String) {
     let flag = if checked_by == CheckedBy::Client { "--ca-file" } else { "--tls-ca-file" };
@@ -117,7 +117,7 @@ fn explain_certificate(error: &CertificateError, checked_by: CheckedBy) -> (Stri
         ),
         // `openssl req -x509` makes such a certificate without further options.
         CertificateError::Other(why) if format!("{why:?}").contains("CaUsedAsEndEntity") => (
-            "is that of an authority".to_owned(),
+            "belongs to an authority".to_owned(),
             "put the server's own certificate first in its file, or make one with the openssl option -addext \
              basicConstraints=critical,CA:FALSE"
                 .to_owned(),

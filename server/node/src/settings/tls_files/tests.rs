@@ -49,7 +49,7 @@ impl Folder {
         self.write(&format!("{file}.key"), &key.serialize_pem());
     }
 
-    /// The settings with these files for the certificate, the key and the authorities. An empty name is no flag.
+    /// The settings with these files for the certificate, the key and the authorities. An empty name omits the flag.
     fn load(&self, scheme: &str, files: [&str; 3]) -> Result<NodeSettings, String> {
         let [tls_cert_file, tls_key_file, tls_ca_file] =
             files.map(|name| (!name.is_empty()).then(|| self.path(name)));

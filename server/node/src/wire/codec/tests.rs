@@ -213,7 +213,7 @@ fn a_false_count_of_entries_and_trailing_bytes_are_refused() {
     assert!(matches!(decode(&trailing), Err(BadMessage::Form(why)) if why.starts_with("1 bytes follow")));
 }
 
-/// A message that no server sends is refused although it is well-formed: fault 37.
+/// A message that no server sends is refused although it is well-formed.
 #[test]
 fn impossible_messages_are_refused() {
     let entry = |term, index| Entry { term: Term(term), index: Index(index), payload: Payload::Noop };
