@@ -2,6 +2,8 @@
 //!
 //! [`OutputFile::open`] checks the path before the work begins. The content goes to a draft beside the file, which
 //! [`OutputFile::finish`] renames. Where nothing can be lost, as in a pipe or a new trace, it is written directly.
+//!
+//! After the rename, another hard link to the replaced file keeps the earlier content.
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Write};
@@ -197,6 +199,7 @@ impl OutputFile {
             return Err(failure.error);
         }
         let Err(error) = copy_into(&failure.file, &self.path) else { return Ok(()) };
+        // The failed copy may have damaged the file, so keep the draft, and name it in the error.
         let (_, kept) = failure.file.keep()?;
         Err(io::Error::new(error.kind(), format!("{error}; the complete content is in {}", kept.display())))
     }

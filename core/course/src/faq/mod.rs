@@ -1,5 +1,9 @@
 //! *Common questions*: short answers, and the runs that show them. They are in `questions.json`, below the headings that
-//! the library's menu has too. `docs/formats.md` describes the fields.
+//! the library's menu has too. The file is built into the page, so its format may change between releases. It has a
+//! list of `headings`, and the types below describe their fields, beginning with [`Heading`].
+//!
+//! Each question also needs at least one source in `citations.json`, under its id. A source has a `work`, a `section`
+//! and an optional `url`. Only the answer's own web page lists the sources.
 
 mod column;
 #[cfg(test)]
@@ -28,7 +32,7 @@ struct File {
     headings: Vec<Heading>,
 }
 
-/// A subject, with its scenarios and its questions.
+/// A subject, with scenarios, questions, or both.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Heading {
@@ -48,11 +52,15 @@ pub struct Heading {
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Entry {
-    /// Its name in links, which never changes.
+    /// Its name in `#faq=ID` and `questions/ID.html`, in kebab-case. It never changes.
     pub id: String,
-    /// The question, as people ask it.
+    /// The question, as people ask it, in at most 80 characters.
     pub ask: String,
-    /// Other words by which they look for it, with commas between them. Parts of log messages are in “quotes”.
+    /// More phrases for the search, separated by commas. List only what the answer addresses.
+    ///
+    /// - To let people paste a log message, such as etcd's, put a piece of it in “curly quotes”, without its numbers,
+    ///   ids and commas. Every search that contains that piece then finds the question.
+    /// - Write two words as one, as in `logsize`, if they should count only together.
     pub words: String,
     /// It begins with the answer itself, between `**`. An empty line separates paragraphs.
     pub answer: String,
@@ -71,7 +79,7 @@ pub struct Demonstration {
     /// The rule whose stored counterexample this is.
     #[serde(rename = "break")]
     broken: Option<String>,
-    /// Whether that is the counterexample in which somebody is harmed.
+    /// Chooses the counterexample with visible damage: state machines differ, or a client gets a false answer.
     #[serde(default)]
     harm: bool,
     /// The number of the lesson whose run this is.
@@ -82,27 +90,30 @@ pub struct Demonstration {
     /// What Play offers after this answer only.
     #[serde(default)]
     pub controls: Vec<Control>,
-    /// The captions that lead to the key moment, in order. Playback begins at the first.
+    /// One to three captions that lead to the key moment, in order. Playback begins at the first. If the run leaves
+    /// out a rule, the first begins with "One rule is off".
     pub story: Vec<StoryCaption>,
+    /// The key moment, at which playback pauses.
     at_ms: f64,
-    /// What the key moment shows.
+    /// What the key moment shows, in at most 80 characters.
     pub caption: String,
     /// The picture that shows why it happens.
     pub shows: Option<Reason>,
-    /// What stands beside the logs, from left to right.
+    /// The facts to list beside the logs in place of the votes, from left to right.
     #[serde(default)]
     pub columns: Vec<Column>,
-    /// What the answer and the caption claim of the run.
+    /// What the answer and the caption claim of the run, written like `expect` in a scenario.
     expect: Value,
+    /// The places in which the servers are drawn, written like `sites` in a lesson.
     sites: Option<Value>,
 }
 
-/// A caption before the key moment. It stays until the next one.
+/// A caption before the key moment. It stays until the next one, so a crash or a cut needs a new one within 2 ms.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct StoryCaption {
     at_ms: f64,
-    /// Its words.
+    /// Its words, in at most 100 characters.
     pub say: String,
     /// What they claim of this moment, as the checks of an expectation.
     expect: Value,
@@ -177,6 +188,8 @@ impl Entry {
         }
     }
 
+    /// Recognises an answer by its setup, its steps and the time of its key moment, so that a reloaded tab still finds
+    /// it after it was reworded. An answer without a run is recognised by its `ask`.
     fn is_shown_by(&self, scenario: &Scenario) -> bool {
         let (_, key_moment) = self.span();
         let is_candidate = match self.run {

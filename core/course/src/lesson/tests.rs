@@ -128,3 +128,13 @@ fn the_right_answer_about_lost_entries_is_never_a_guess() {
     let mistakes = lesson.verify().expect_err("it has no key").to_string();
     assert!(mistakes.starts_with("prediction.answer.could_be_lost: entry 2 of node-0 is not"), "{mistakes}");
 }
+
+#[test]
+fn the_example_in_the_manual_is_a_valid_lesson() {
+    let manual = include_str!("../../../../docs/formats.md");
+    let (_, section) = manual.split_once("## Lessons").expect("the manual describes lessons");
+    let (_, rest) = section.split_once("```json").expect("the section has an example");
+    let (example, _) = rest.split_once("```").expect("the example ends");
+    let lesson = Lesson::from_json(example).expect("the example can be read");
+    lesson.verify().expect("the example can be played");
+}

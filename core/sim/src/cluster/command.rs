@@ -139,6 +139,8 @@ pub enum Command {
         rate: f64,
     },
     /// Lets a node's election timer run out now. In a world that [waits](Command::Hold), a leader sends its heartbeats.
+    ///
+    /// If a leader's lease still forbids the node to start an election, the timer runs out when that wait ends.
     Timeout {
         /// The node whose election timer runs out.
         node: Target,

@@ -19,6 +19,12 @@ use crate::kv::{ClientId, KvCommand, Op};
 #[serde(transparent)]
 pub struct Initial {
     /// The disks. A server that is not listed has an empty one.
+    ///
+    /// If the logs end in different terms, the servers that are behind may elect a second leader for a term that
+    /// already has entries. Either of these prevents that, where T is the highest term of any entry:
+    ///
+    /// - Every server is in term T or later.
+    /// - A majority is in term T, and has voted in it.
     pub disks: BTreeMap<NodeId, InitialDisk>,
 }
 

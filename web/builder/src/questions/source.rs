@@ -17,7 +17,7 @@ pub(super) struct Heading {
     pub(super) questions: Vec<Question>,
 }
 
-/// A question, in English. `docs/formats.md` describes the fields.
+/// A question, in English. `core/course/src/faq/mod.rs` describes the fields.
 pub(super) struct Question {
     pub(super) id: String,
     pub(super) ask: String,

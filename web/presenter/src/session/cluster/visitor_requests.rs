@@ -25,6 +25,7 @@ const RACE_MARGIN: Micros = Micros(10);
 pub(super) fn assign_client(command: &mut Command, world: &World) -> Result<(), String> {
     let Command::Request { client, to, once, .. } = command else { return Ok(()) };
     if let Some(sender) = sending_client(world) {
+        // Queue behind the earlier request, even if the leader has lost its majority since.
         *client = sender.id().clone();
     } else {
         *client = ClientId::new(idle_client(world).ok_or_else(too_many_open)?);
@@ -34,6 +35,7 @@ pub(super) fn assign_client(command: &mut Command, world: &World) -> Result<(), 
 }
 
 /// Returns the moment from which a new request cannot overtake an earlier one in the network, if that is still to come.
+/// The run advances to that moment before the request is sent, by at most the spread of the latency.
 pub(super) fn end_of_race(run: &ActiveRun) -> Option<Micros> {
     let world = run.world();
     if sending_client(world).is_some() || is_at_limit(world) {

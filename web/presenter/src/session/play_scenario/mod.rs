@@ -45,7 +45,7 @@ const CITIES: Script = Script {
     once: true,
     about: stored_english::ABOUT_CITIES,
 };
-/// The script of `app=` in a link.
+/// The script of `app=` in a link. It stays so that older links keep working.
 const NAMES: Script = Script {
     key: "name",
     values: ["Ann", "Bo", "Eve", "Kim", "Lee"],
