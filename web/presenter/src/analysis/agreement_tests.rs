@@ -20,7 +20,7 @@ use super::news::{Importance, News};
 use super::requests::Flaw;
 use super::states::State;
 use super::tally::{Answer, Count, Subject, Tally, Voters};
-use super::violations::Offence;
+use super::violations::PartInViolation;
 use super::votes::{Missing, NoVote};
 use crate::graphics::entry::Mark;
 use crate::msg::{ClusterMsg, CourseMsg, PlaybackMsg, Selection, is_you};
@@ -215,7 +215,9 @@ impl<'a> Screen<'a> {
             .get(node.0 as usize)
             .and_then(|it| it.report.as_ref())
             .is_some_and(|it| it.rank == Rank::Wrong);
-        if is_accused && matches!(self.session.analysis().offence(node), Some(Offence::Lacks(_))) {
+        if is_accused
+            && matches!(self.session.analysis().part_in_violation(node), Some(PartInViolation::Lacks(_)))
+        {
             self.agree("broken promise", note.sentence.contains("lacks the entry"), &note);
         }
         if matches!(note.news, Some(LogNews::Rival { .. })) {
@@ -321,7 +323,7 @@ impl<'a> Screen<'a> {
     /// The lecture and the inspector have the same lines, and these count as the receiver's tally does.
     fn compare_delivery(&mut self, id: u64) {
         let analysis = self.session.analysis();
-        let Some(checked) = analysis.checked(id) else { return };
+        let Some(checked) = analysis.receiver_checks(id) else { return };
         let lines = by_hand_view(self.session).checked.expect("a delivery").lines;
         let mut view = inspector_view_for(analysis, self.session.past(), Selection::Message(id), Parts::ALL);
         let fields = view.sections.pop().expect("the lines").fields;

@@ -21,7 +21,7 @@ pub struct OldEntry {
 }
 
 /// After Figure 8 (c): a voter whose copy of an old entry would complete a majority, if the leader knew of it.
-pub struct Unasked {
+pub struct UnaskedFollower {
     pub leader: NodeId,
     pub follower: NodeId,
     pub known: KnownCopies,
@@ -96,7 +96,7 @@ impl<'a> Analysis<'a> {
 
     /// Finds a follower that has the leader's last entry of an old term, but has not answered the leader yet.
     /// `None` unless the leader lacks just this one copy for a majority, and some other log lacks the entry.
-    pub fn unasked_follower(self) -> Option<Unasked> {
+    pub fn unasked_follower(self) -> Option<UnaskedFollower> {
         let world = self.world;
         let leader = world.leading()?;
         let open = leader.log().iter_from(leader.commit_index().next());
@@ -113,7 +113,7 @@ impl<'a> Analysis<'a> {
         if count.missing() != 1 || is_everywhere {
             return None;
         }
-        Some(Unasked { leader: leader.id(), follower, known: KnownCopies { entry, counts } })
+        Some(UnaskedFollower { leader: leader.id(), follower, known: KnownCopies { entry, counts } })
     }
 
     /// Returns why the latest term has candidates but no leader, assuming that all answers have arrived.

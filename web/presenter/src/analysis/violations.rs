@@ -26,7 +26,7 @@ const OFFENDERS: [(Property, usize); 10] = [
 
 /// One side of a broken promise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Offence {
+pub enum PartInViolation {
     /// It leads this term, and so does its rival.
     SharesTerm { term: Term, rival: NodeId },
     /// It leads without this committed entry.
@@ -55,7 +55,7 @@ impl<'a> Analysis<'a> {
     ///
     /// Two leaders of one term come first, then a present leader that lacks a committed entry, because the stage can
     /// still show both sides of these. Any other violation is only named.
-    pub fn offence(self, id: NodeId) -> Option<Offence> {
+    pub fn part_in_violation(self, id: NodeId) -> Option<PartInViolation> {
         if !self.is_broken() {
             return None;
         }
@@ -63,7 +63,7 @@ impl<'a> Analysis<'a> {
         if let Some(term) = leaders().find(|leader| leader.id() == id).map(|own| own.current_term())
             && let Some(rival) = leaders().find(|other| other.id() != id && other.current_term() == term)
         {
-            return Some(Offence::SharesTerm { term, rival: rival.id() });
+            return Some(PartInViolation::SharesTerm { term, rival: rival.id() });
         }
         let of_present_leader = self
             .violations(Property::LeaderCompleteness)
@@ -72,11 +72,11 @@ impl<'a> Analysis<'a> {
             && let Some((leader, LogNews::Lacks { entry, by })) = self.contradiction(violation)
         {
             if id == leader {
-                return Some(Offence::Lacks(entry));
+                return Some(PartInViolation::Lacks(entry));
             }
-            return (by == Some(id)).then_some(Offence::Committed(entry));
+            return (by == Some(id)).then_some(PartInViolation::Committed(entry));
         }
-        self.property_broken_by(id).map(Offence::Broke)
+        self.property_broken_by(id).map(PartInViolation::Broke)
     }
 
     /// Returns the most basic property that is broken, if this server is among those that first broke it.

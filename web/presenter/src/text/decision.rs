@@ -7,7 +7,7 @@ use super::labels::{NOOP_WORDS, entry_words};
 use super::vote::rule_for_you;
 use super::{entries, log_end, names, role, sentences};
 use crate::analysis::checked::{
-    AppendCheck, Check, Checked, CommitCheck, KnownCopies, LogChange, Sign, Terms, VoteCheck,
+    AppendCheck, Check, CommitCheck, KnownCopies, LogChange, ReceiverChecks, Sign, Terms, VoteCheck,
 };
 use crate::analysis::tally::total;
 use crate::i18n::Phrase;
@@ -94,7 +94,7 @@ pub fn answer(decision: &Decision) -> String {
 
 /// Returns the clause of Figure 2 that decides the case: its name in bold, its rule, and its values.
 pub fn clause(case: &Case) -> String {
-    let lines = Checked::of(&case.delivery).map(|checked| checked.lines).unwrap_or_default();
+    let lines = ReceiverChecks::of(&case.delivery).map(|checked| checked.lines).unwrap_or_default();
     let (names, words): (Vec<_>, Vec<_>) =
         lines.iter().filter_map(|(check, sign)| of_line(case, check, *sign)).unzip();
     let title = names.last().map(|section| tr!("**The paper’s Figure 2, {section}.**"));

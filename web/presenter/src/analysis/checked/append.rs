@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{AppendEntries, Entry, EntryId, Fact, Index};
 use mini_raft_course::decision::Delivery;
 
-use super::{Check, Checked, Sign};
+use super::{Check, ReceiverChecks, Sign};
 
 #[derive(Clone, Copy, Debug)]
 pub enum AppendCheck {
@@ -33,7 +33,7 @@ pub struct LogChange {
     pub kept: Option<(Index, Index)>,
 }
 
-impl Checked {
+impl ReceiverChecks {
     /// Adds a line for each of the five steps of Figure 2: the term, the previous entry, conflicts, new entries,
     /// and the commit index.
     pub(super) fn append_request(&mut self, delivery: &Delivery, request: &AppendEntries) {

@@ -6,7 +6,7 @@ use mini_raft_core::raft::{
 };
 use mini_raft_course::decision::Delivery;
 
-use super::{Check, Checked, Sign};
+use super::{Check, ReceiverChecks, Sign};
 use crate::analysis::commit::{Confirmation, known_confirmation};
 use crate::analysis::tally::{Count, counts_of, has_answered};
 
@@ -86,7 +86,7 @@ impl KnownCopies {
     }
 }
 
-impl Checked {
+impl ReceiverChecks {
     /// Adds the lines for a leader that gets this reply: the term, its role, what it learns of the follower's log, the
     /// commit rule, and a waiting read. A reply that only counts for the read gets no lines about the log.
     pub(super) fn append_reply(&mut self, delivery: &Delivery, reply: &AppendEntriesReply) {

@@ -22,9 +22,9 @@ pub use self::requests::RequestCheck;
 pub use self::vote::{Ballot, VoteCheck};
 use super::Analysis;
 
-/// The checks of one receiver.
+/// The checks that the receiver of one message makes, in order, each with its result.
 #[derive(Clone, Debug)]
-pub struct Checked {
+pub struct ReceiverChecks {
     pub sender: Endpoint,
     pub receiver: Endpoint,
     pub lines: Vec<(Check, Sign)>,
@@ -66,7 +66,7 @@ pub enum Sign {
 
 impl Analysis<'_> {
     /// Returns the checks for a message that has arrived in a run by hand. `None` if the paper has none for it.
-    pub fn checked(self, message: u64) -> Option<Checked> {
+    pub fn receiver_checks(self, message: u64) -> Option<ReceiverChecks> {
         let end = self.past.end_of(message)?;
         let EventKind::Deliver { from, to, payload, .. } = &end.kind else { return None };
         // Replay the moment of the delivery step by step, to get the world just before it and just after it.
@@ -76,22 +76,25 @@ impl Analysis<'_> {
             let mut events = Vec::new();
             run.step(&mut events);
             if events.first() == Some(end) {
+                // Requests and reads (§8) involve clients, so their checks come from the simulator's events.
                 let arrival = Arrival { before: &before, after: run.world(), events: &events };
-                if let Some(checked) = arrival.checked(from, to, payload) {
-                    return Some(checked);
+                if let Some(checks) = arrival.request_checks(from, to, payload) {
+                    return Some(checks);
                 }
+                // The checks of Figure 2 need only a copy of the receiver. The inspector's forecast uses the same code
+                // for a message that has not arrived yet.
                 let NetworkPayload::Peer(message) = &**payload else { return None };
-                return Checked::of(&Delivery::of(&before, end.at, message)?);
+                return ReceiverChecks::of(&Delivery::of(&before, end.at, message)?);
             }
         }
         None
     }
 }
 
-impl Checked {
+impl ReceiverChecks {
     /// Returns the checks for a message between servers. `None` if neither Figure 2 nor PreVote decides what happens
     /// to it.
-    pub fn of(delivery: &Delivery) -> Option<Checked> {
+    pub fn of(delivery: &Delivery) -> Option<ReceiverChecks> {
         let Delivery { message, facts, .. } = delivery;
         if facts
             .iter()
@@ -99,21 +102,21 @@ impl Checked {
         {
             return None;
         }
-        let mut checked = Checked::new(message.from.into(), message.to.into());
+        let mut checks = ReceiverChecks::new(message.from.into(), message.to.into());
         let decides_on_vote =
             facts.iter().any(|fact| matches!(fact, Fact::VoteGranted { .. } | Fact::VoteRefused { .. }));
         match &message.body {
             // A run that leaves out a rule of the thesis may ignore the request.
             Body::RequestVote(_) | Body::PreVote(_) if !decides_on_vote => return None,
-            Body::PreVote(request) => checked.pre_vote_request(delivery, request),
-            Body::PreVoteReply(reply) => checked.pre_vote_reply(delivery, reply),
-            Body::RequestVote(request) => checked.vote_request(delivery, request.last_log),
-            Body::RequestVoteReply(reply) => checked.vote_reply(delivery, reply),
-            Body::AppendEntries(request) => checked.append_request(delivery, request),
-            Body::AppendEntriesReply(reply) => checked.append_reply(delivery, reply),
+            Body::PreVote(request) => checks.pre_vote_request(delivery, request),
+            Body::PreVoteReply(reply) => checks.pre_vote_reply(delivery, reply),
+            Body::RequestVote(request) => checks.vote_request(delivery, request.last_log),
+            Body::RequestVoteReply(reply) => checks.vote_reply(delivery, reply),
+            Body::AppendEntries(request) => checks.append_request(delivery, request),
+            Body::AppendEntriesReply(reply) => checks.append_reply(delivery, reply),
             _ => return None,
         }
-        Some(checked)
+        Some(checks)
     }
 
     /// Returns the position of the line that has decided.
@@ -121,8 +124,8 @@ impl Checked {
         self.decided_at.unwrap_or(self.lines.len() - 1)
     }
 
-    fn new(sender: Endpoint, receiver: Endpoint) -> Checked {
-        Checked { sender, receiver, lines: Vec::new(), decided_at: None }
+    fn new(sender: Endpoint, receiver: Endpoint) -> ReceiverChecks {
+        ReceiverChecks { sender, receiver, lines: Vec::new(), decided_at: None }
     }
 
     /// Adds a line. The first one that fails decides.

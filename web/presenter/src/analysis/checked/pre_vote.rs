@@ -4,7 +4,7 @@ use mini_raft_core::raft::{EntryId, RequestVote, RoleName, Term, VoteRefusal, Vo
 use mini_raft_course::decision::Delivery;
 
 use super::vote::refusal_in;
-use super::{Ballot, Check, Checked, Sign, VoteCheck};
+use super::{Ballot, Check, ReceiverChecks, Sign, VoteCheck};
 use crate::analysis::tally::Count;
 
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ pub enum PreVoteCheck {
     Majority(Vec<Count>),
 }
 
-impl Checked {
+impl ReceiverChecks {
     /// Adds a voter's three lines: the term, its leader, and the logs. A lease or a lost disk gets a line if it decides.
     pub(super) fn pre_vote_request(&mut self, delivery: &Delivery, request: &RequestVote) {
         let Delivery { message, before, .. } = delivery;

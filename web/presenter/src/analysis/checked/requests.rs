@@ -5,7 +5,7 @@ use mini_raft_core::raft::{Body, Fact, Index, Node, NodeId, RoleName, Rule, Rule
 use mini_raft_core::sim::event::ClientAnswer;
 use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
 
-use super::{Check, Checked, Sign};
+use super::{Check, ReceiverChecks, Sign};
 use crate::analysis::tally::{Count, counts_of};
 
 #[derive(Clone, Debug)]
@@ -60,12 +60,12 @@ pub(super) struct Arrival<'a> {
 impl Arrival<'_> {
     /// Returns the checks for a client's request, for its answer, or for a ReadIndex and its reply. `None` for any
     /// other message.
-    pub(super) fn checked(
+    pub(super) fn request_checks(
         &self,
         from: &Endpoint,
         to: &Endpoint,
         payload: &NetworkPayload,
-    ) -> Option<Checked> {
+    ) -> Option<ReceiverChecks> {
         let node = if let Endpoint::Node(id) = to { self.after.machine(*id)?.node() } else { None };
         let lines = match payload {
             NetworkPayload::Request { op: Op::Get { .. }, .. } => self.read(node?),
@@ -77,11 +77,11 @@ impl Arrival<'_> {
                 _ => return None,
             },
         };
-        let mut checked = Checked::new(from.clone(), to.clone());
+        let mut checks = ReceiverChecks::new(from.clone(), to.clone());
         for (check, sign) in lines {
-            checked.add(Check::Request(check), sign);
+            checks.add(Check::Request(check), sign);
         }
-        Some(checked)
+        Some(checks)
     }
 
     /// Returns the one check of a write: whether the server leads. `None` if a leader refuses, as it does while it

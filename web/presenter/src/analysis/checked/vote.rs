@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{EntryId, Fact, NodeId, RoleName, Rule, Term, VoteRefusal, VoteReply};
 use mini_raft_course::decision::Delivery;
 
-use super::{Check, Checked, PreVoteCheck, Sign, Terms};
+use super::{Check, PreVoteCheck, ReceiverChecks, Sign, Terms};
 use crate::analysis::tally::{Count, counts_of};
 
 #[derive(Clone, Debug)]
@@ -46,7 +46,7 @@ pub enum Ballot {
     Outdated(Term),
 }
 
-impl Checked {
+impl ReceiverChecks {
     /// Adds a voter's three lines: the term, whether its vote is still free, and whether the candidate's log, which
     /// ends with `theirs`, is up-to-date. If it withholds its vote without looking at these, the reason comes first.
     pub(super) fn vote_request(&mut self, delivery: &Delivery, theirs: EntryId) {

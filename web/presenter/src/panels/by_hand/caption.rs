@@ -12,7 +12,7 @@ use mini_raft_sim::servers::log_of;
 use crate::analysis::Analysis;
 use crate::analysis::commit::{fate, holders};
 use crate::analysis::data::Repeat;
-use crate::analysis::lecture::{LostElection, OldEntry, Unasked};
+use crate::analysis::lecture::{LostElection, OldEntry, UnaskedFollower};
 use crate::analysis::tally::total;
 use crate::text::by_hand::{left_out, name};
 use crate::text::checked::{Checklist, checklist};
@@ -78,7 +78,7 @@ impl Ended<'_> {
     /// Returns what the move has led to, and after a delivery what the receiver has checked.
     pub(super) fn result(&self) -> (String, Option<Checklist>) {
         if let Made::Deliver(MessageFilter { id: Some(id), .. }) = self.made
-            && let Some(checked) = self.analysis.checked(*id).map(checklist)
+            && let Some(checked) = self.analysis.receiver_checks(*id).map(checklist)
         {
             return (checked.outcome.clone(), Some(checked));
         }
@@ -170,7 +170,7 @@ impl Ended<'_> {
         if !matches!(self.made, Made::Copy { .. }) {
             return None;
         }
-        let Unasked { leader, follower: to, known: copies } = self.analysis.unasked_follower()?;
+        let UnaskedFollower { leader, follower: to, known: copies } = self.analysis.unasked_follower()?;
         let index = copies.entry.index;
         let up_to = index.next();
         let known = total(&copies.counts);

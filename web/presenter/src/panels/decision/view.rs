@@ -3,7 +3,7 @@
 use mini_raft_core::raft::{EntryId, Index};
 use mini_raft_course::decision::{Case, Content, Decision};
 
-use crate::analysis::checked::Checked;
+use crate::analysis::checked::ReceiverChecks;
 use crate::graphics::entry::Mark;
 use crate::text::checked::{Checklist, checklist};
 use crate::text::{self, decision::answer};
@@ -91,7 +91,7 @@ impl CaseView {
             Decision::AcceptEntries { removed } => CaseView::of(case, case.server.commit_index, removed),
             _ => CaseView::asked(case),
         };
-        CaseView { checked: Checked::of(&case.delivery).map(checklist), ..view }
+        CaseView { checked: ReceiverChecks::of(&case.delivery).map(checklist), ..view }
     }
 
     /// The possible answers, for a handout.

@@ -300,7 +300,7 @@ pub fn inspector_view_of(analysis: Analysis, past: Past, selection: Selection) -
         Selection::Entry { node, index } => entry::view(world, NodeId(node), Index(index)),
     };
     let Some(mut view) = view else { return missing_view(selection) };
-    view.sections.extend(message::checked(analysis, past, selection));
+    view.sections.extend(message::checks_section(analysis, past, selection));
     let related = related(world, past, selection)
         .into_iter()
         .map(|(how, event)| RelatedView { event: event.seq, how, text: text::event(event) })

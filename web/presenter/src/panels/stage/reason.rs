@@ -70,10 +70,11 @@ fn voting_rule_sentences(session: &PageSession) -> Vec<String> {
     let world = analysis.world;
     let Some(ends) = analysis.log_ends() else { return Vec::new() };
     let are_equal = ends.last.windows(2).all(|pair| pair[0] == pair[1]);
-    let has_offence = world.machines().iter().any(|machine| analysis.offence(machine.id()).is_some());
+    let has_violation =
+        world.machines().iter().any(|machine| analysis.part_in_violation(machine.id()).is_some());
     let lacks_rule =
         world.setup().without.iter().any(|rule| matches!(rule, Rule::LogUpToDate | Rule::LogUpToDateTerm));
-    if are_equal || has_offence || lacks_rule {
+    if are_equal || has_violation || lacks_rule {
         return Vec::new();
     }
     vote::rule_at_work(&ends)

@@ -19,7 +19,7 @@ use crate::analysis::news::News;
 use crate::analysis::role::{followed_old_leader, is_deposed, is_leaving};
 use crate::analysis::sides::joint_configuration;
 use crate::analysis::tally::{Subject, Tally};
-use crate::analysis::violations::Offence;
+use crate::analysis::violations::PartInViolation;
 use crate::text::labels::full_stop;
 use crate::{t, text, tr};
 
@@ -67,16 +67,17 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>
     let server = machine.id();
     let value = key.and_then(|key| value_view(moment, machine, key));
     let agreement = value.as_ref().map_or(Agreement::Current, |value| value.agreement);
-    let offence = if moment.explains(Part::Checks) { moment.analysis.offence(server) } else { None };
+    let violation =
+        if moment.explains(Part::Checks) { moment.analysis.part_in_violation(server) } else { None };
     let node = if moment.parts.has(Part::Roles) { machine.node() } else { None };
     let is_deposed = node.is_some_and(|node| is_deposed(moment.analysis.world, node));
     let tally = node.and_then(|node| tally(moment, node));
 
     let mut sentences = Vec::new();
-    if let Some(offence) = offence {
-        sentences.push(offence_sentence(moment, server, offence));
+    if let Some(violation) = violation {
+        sentences.push(violation_sentence(moment, server, violation));
     }
-    if offence.is_none()
+    if violation.is_none()
         && let Some(node) = node
     {
         sentences.extend(role_sentences(moment, node, tally.as_ref(), news.as_ref(), is_deposed));
@@ -94,7 +95,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>
         (Some(node), Some(tally)) => tally::rows(moment, node, &tally),
         _ => Vec::new(),
     };
-    let is_wrong = offence.is_some() || matches!(agreement, Agreement::Disagrees(_));
+    let is_wrong = violation.is_some() || matches!(agreement, Agreement::Disagrees(_));
     let mut face =
         Face { value, lit_term: None, counts, explanation, tags, report: None, is_deposed, is_wrong };
     if sentences.is_empty() {
@@ -102,7 +103,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>
     }
 
     let usual_rank = rank_by_role(moment, node, is_deposed);
-    let rank = if offence.is_some() { Rank::Wrong } else { moment.rank(&server.to_string(), usual_rank) };
+    let rank = if violation.is_some() { Rank::Wrong } else { moment.rank(&server.to_string(), usual_rank) };
     // Beside the subject of a card, a count that is over would only distract.
     if rank == Rank::Aside && face.counts.iter().all(|row| row.count.is_enough()) {
         face.counts.clear();
@@ -273,12 +274,16 @@ fn role_sentences(
     all
 }
 
-fn offence_sentence(moment: &Moment, server: NodeId, offence: Offence) -> String {
-    match offence {
-        Offence::SharesTerm { term, rival } => tr!("{server} leads term {term}, and so does {rival}."),
-        Offence::Lacks(id) => tr!("{server} leads without {entry}.", entry = entry_name(moment, id)),
-        Offence::Committed(id) => tr!("{server} has committed {entry}.", entry = entry_name(moment, id)),
-        Offence::Broke(property) => {
+fn violation_sentence(moment: &Moment, server: NodeId, violation: PartInViolation) -> String {
+    match violation {
+        PartInViolation::SharesTerm { term, rival } => {
+            tr!("{server} leads term {term}, and so does {rival}.")
+        }
+        PartInViolation::Lacks(id) => tr!("{server} leads without {entry}.", entry = entry_name(moment, id)),
+        PartInViolation::Committed(id) => {
+            tr!("{server} has committed {entry}.", entry = entry_name(moment, id))
+        }
+        PartInViolation::Broke(property) => {
             tr!("{name}: {words}.", name = server, words = text::server::offence(property))
         }
     }

@@ -21,7 +21,7 @@ use mini_raft_sweep::short_or_full;
 
 use super::by_hand::after;
 use super::*;
-use crate::analysis::checked::{Checked, Sign};
+use crate::analysis::checked::{ReceiverChecks, Sign};
 use crate::msg::ByHandMsg;
 use crate::panels::by_hand::view::{by_hand_view, next_indexes};
 use crate::test_support::random_runs::lectures::{STARTS, lecture, random_move, voters};
@@ -604,7 +604,7 @@ fn each_move_has_its_effect_and_no_other_and_the_lines_are_those_of_figure_2() {
             {
                 let shown = Delivery::of(&before, before.now(), message)
                     .as_ref()
-                    .and_then(Checked::of)
+                    .and_then(ReceiverChecks::of)
                     .map(checklist);
                 let shown = shown.expect("lines");
                 expected.assert_shown(&shown);

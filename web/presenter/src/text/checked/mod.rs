@@ -9,7 +9,7 @@ mod vote;
 use mini_raft_core::raft::RoleName;
 
 use super::labels;
-use crate::analysis::checked::{Check, Checked, Sign, Terms};
+use crate::analysis::checked::{Check, ReceiverChecks, Sign, Terms};
 use crate::{t, tr};
 
 /// The checks of one receiver.
@@ -51,7 +51,7 @@ impl Sign {
 }
 
 /// Puts a receiver's checks into words. The outcome is that of the line that has decided.
-pub fn checklist(checked: Checked) -> Checklist {
+pub fn checklist(checked: ReceiverChecks) -> Checklist {
     let sender = labels::endpoint(&checked.sender);
     let receiver = labels::endpoint(&checked.receiver);
     let ends = (&*sender, &*receiver);

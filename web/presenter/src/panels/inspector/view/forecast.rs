@@ -4,7 +4,7 @@ use mini_raft_core::sim::{DropReason, Endpoint, NetworkPayload, Status};
 use mini_raft_course::decision::Delivery;
 
 use super::message_fields::main_fields;
-use crate::analysis::checked::Checked;
+use crate::analysis::checked::ReceiverChecks;
 use crate::cluster_view::run_source::RunSource;
 use crate::session::PageSession;
 use crate::text::checked::{Checklist, checklist};
@@ -59,7 +59,7 @@ pub(super) fn forecast(session: &PageSession) -> Option<Forecast> {
         return Some(Forecast::Unread(tr!("{receiver} is paused. The message waits until it resumes.")));
     }
     let NetworkPayload::Peer(message) = &*flight.payload else { return None };
-    let checked = Checked::of(&Delivery::of(world, world.now(), message)?)?;
+    let checked = ReceiverChecks::of(&Delivery::of(world, world.now(), message)?)?;
     let title = tr!("If it arrives now, {receiver} checks");
     Some(Forecast::Checks(Checklist { title, ..checklist(checked) }))
 }

@@ -62,13 +62,13 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
 }
 
 /// Returns what the receiver has checked, if a message or its arrival is selected.
-pub(super) fn checked(analysis: Analysis, past: Past, selection: Selection) -> Option<Section> {
+pub(super) fn checks_section(analysis: Analysis, past: Past, selection: Selection) -> Option<Section> {
     let id = match selection {
         Selection::Message(id) => id,
         Selection::Event(seq) if let EventKind::Deliver { message, .. } = past.event(seq)?.kind => message,
         _ => return None,
     };
-    let lines = text::checked::checklist(analysis.checked(id)?).lines.into_iter();
+    let lines = text::checked::checklist(analysis.receiver_checks(id)?).lines.into_iter();
     let fields = lines.map(|line| {
         let [_, symbol, _] = line.sign.words();
         FieldView::new(line.rule, format!("{symbol} {}", line.values))

@@ -121,7 +121,7 @@ fn check_delivery(before: &World, after: &World, message: &Message, contact: &mu
         *contact = Contact { at: after.now(), leader: Some((message.from, state.term)) };
     }
     let delivery = Delivery::of(before, after.now(), message).expect("the receiver runs");
-    let shown = checklist(Checked::of(&delivery).unwrap_or_else(|| panic!("{:?}", delivery.facts)));
+    let shown = checklist(ReceiverChecks::of(&delivery).unwrap_or_else(|| panic!("{:?}", delivery.facts)));
     expected.assert_shown(&shown);
     assert!(!shown.outcome.is_empty(), "{shown:?}");
     shown
