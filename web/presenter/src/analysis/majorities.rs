@@ -5,6 +5,8 @@ use mini_raft_core::raft::{EntryId, Log, NodeId};
 use mini_raft_core::sim::{Status, World};
 use mini_raft_sim::servers::{configuration_of, has_lost_disk, log_of};
 
+use super::tally::majority_of;
+
 /// Two groups of voters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Majorities {
@@ -63,6 +65,6 @@ impl Majorities {
     pub(crate) fn is_endangered_by_lost_disk(&self) -> bool {
         let running = self.electors.iter().chain(&self.forgetful);
         let without_entry = running.filter(|server| !self.holders.contains(server)).count();
-        !self.forgetful.is_empty() && 2 * without_entry > self.voters
+        !self.forgetful.is_empty() && without_entry >= majority_of(self.voters)
     }
 }

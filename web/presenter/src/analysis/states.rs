@@ -10,7 +10,7 @@ use super::election::{SlowNetwork, can_elect, candidates, lost_too_many_disks, s
 use super::poll::vote_of;
 use super::requests::SCRIPTED_CLIENT;
 use super::sides::joint_configuration;
-use super::tally::Quorum;
+use super::tally::{Quorum, majority_of};
 use super::visitor::latest_client;
 use super::{Analysis, servers};
 
@@ -303,7 +303,7 @@ fn deadlock(world: &World) -> Option<State> {
         _ => &all[..],
     };
     let running = voters.iter().filter(|voter| can_vote(**voter)).count();
-    if voters.is_empty() || running * 2 > voters.len() {
+    if voters.is_empty() || running >= majority_of(voters.len()) {
         // Enough voters run, so only the links can be at fault.
         return (!is_connected || has_broken_link(world)).then_some(State::Disconnected);
     }

@@ -72,6 +72,11 @@ pub struct Tally {
     pub counts: Vec<Count>,
 }
 
+/// Returns how many of this many voters are a majority. A run without a rule may need fewer: see [`Quorum`].
+pub(crate) fn majority_of(voters: usize) -> usize {
+    voters / 2 + 1
+}
+
 impl Quorum {
     /// Returns how many of these voters a server needs. Without the rule, one less than a majority will do.
     pub(super) fn of(node: &Node<Switchable>, rule: Rule, voters: &[NodeId]) -> Quorum {
@@ -99,7 +104,7 @@ impl Count {
 
     /// Unlike [`Count::is_enough`], this does not depend on the rules of the run.
     pub(super) fn is_majority(&self) -> bool {
-        2 * self.yes() > self.answers.len()
+        self.yes() >= majority_of(self.answers.len())
     }
 
     pub fn voters_with(&self, answer: Answer) -> Vec<NodeId> {
@@ -258,7 +263,7 @@ fn counts(node: &Node<Switchable>, rule: Option<Rule>, answer: &dyn Fn(NodeId) -
         answers.sort_unstable_by_key(|(voter, answer)| (*answer, *voter));
         let needed = match rule {
             Some(rule) => Quorum::of(node, rule, voters).needed,
-            None => voters.len() / 2 + 1,
+            None => majority_of(voters.len()),
         };
         counts.push(Count { of, answers, needed });
     }

@@ -13,7 +13,7 @@ use super::{literals, names, refusal, sentences, server, tally, vote};
 use crate::analysis::news::News;
 use crate::analysis::role::is_deposed;
 use crate::analysis::states::State;
-use crate::analysis::tally::Quorum;
+use crate::analysis::tally::{Quorum, majority_of};
 use crate::{t, tr, trn};
 
 /// Maximum number of characters of a key or a value.
@@ -58,7 +58,7 @@ fn worded_state(state: &State, world: &World, is_sound: bool) -> String {
                 ),
             };
             // This gives no order, because Play's card says what to do.
-            let rule = tr!("A change needs a majority, which is {needed}.", needed = voters / 2 + 1);
+            let rule = tr!("A change needs a majority, which is {needed}.", needed = majority_of(voters));
             if is_sound { sentences([fact, rule]) } else { fact }
         }
         State::DisksLost { lost, voters } => {

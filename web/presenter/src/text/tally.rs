@@ -7,7 +7,7 @@ use mini_raft_course::what_if::ballot::Ballot;
 
 use super::{TWO_MAJORITIES, clauses, names, sentences, vote};
 use crate::analysis::sides::Power;
-use crate::analysis::tally::{Answer, Count, Quorum, Voters};
+use crate::analysis::tally::{Answer, Count, Quorum, Voters, majority_of};
 use crate::analysis::votes::{Elected, Vote, Votes, would_miss};
 use crate::{t, tr, trn};
 
@@ -75,7 +75,7 @@ pub fn lack(counts: &[Count]) -> String {
 
 /// Says how many are enough.
 pub fn enough(Quorum { needed, voters }: Quorum) -> String {
-    needs(needed, needed > voters / 2)
+    needs(needed, needed >= majority_of(voters))
 }
 
 fn needs(needed: usize, is_majority: bool) -> String {

@@ -12,6 +12,7 @@ use mini_raft_sim::servers::{groups, has_broken_link, has_lost_disk, reaches_maj
 
 use super::view::next_city;
 use crate::analysis::states::State;
+use crate::analysis::tally::majority_of;
 use crate::analysis::visitor::{is_at_limit, own_clients, sending_client};
 use crate::msg::{ClusterMsg, LibraryMsg, Msg};
 use crate::session::PageSession;
@@ -106,7 +107,7 @@ impl Situation<'_> {
 
     /// Shows that two of five servers cannot commit. Once the logs are quiet, it offers to crash the other three.
     fn leave_two(&self) -> Step {
-        if self.stopped().count() > SERVERS / 2 {
+        if self.stopped().count() >= majority_of(SERVERS) {
             return self.write_without_majority();
         }
         let Some(leader) = self.leader else { return self.await_leader(t!("Wait for the crown.")) };

@@ -10,7 +10,7 @@ use crate::analysis::Analysis;
 use crate::analysis::data::has_only_term;
 use crate::analysis::majorities::majorities;
 use crate::analysis::member_change::Phase;
-use crate::analysis::tally::Voters;
+use crate::analysis::tally::{Voters, majority_of};
 use crate::graphics::text_width::text_width;
 use crate::session::PageSession;
 use crate::{text, tr};
@@ -83,13 +83,13 @@ fn old_and_new(analysis: Analysis) -> Option<TwoGroups> {
         BandLook::Tinted,
         text::tally::voters(Voters::Old).to_owned(),
         &change.old,
-        majority(&change.old),
+        majority_words(&change.old),
     );
     let new = Band::new(
         BandLook::Outlined,
         text::tally::voters(Voters::New).to_owned(),
         &change.new,
-        majority(&change.new),
+        majority_words(&change.new),
     );
     let bands = match &change.phase {
         Phase::Counting | Phase::Joint => vec![old, new],
@@ -110,10 +110,10 @@ fn share(servers: &[NodeId], voters: usize) -> String {
     tr!("{running} of {voters}", running = servers.len())
 }
 
-fn majority(servers: &[NodeId]) -> String {
+fn majority_words(servers: &[NodeId]) -> String {
     let voters = servers.len();
     // Translators: the majority of a group, below its title. It has little room.
-    tr!("needs {needed} of {voters}", needed = voters / 2 + 1)
+    tr!("needs {needed} of {voters}", needed = majority_of(voters))
 }
 
 impl Band {

@@ -11,6 +11,7 @@ use mini_raft_course::typed_logs::{
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
 use mini_raft_course::what_if::repair::Back;
 
+use crate::analysis::tally::majority_of;
 use crate::i18n::Phrase;
 use crate::phrase;
 use crate::text::{count, listed, sentences, vote};
@@ -109,7 +110,7 @@ pub(super) fn larger_cluster(size: usize) -> String {
 pub fn election(servers: usize) -> String {
     let needs = match servers {
         1 => "A winner needs 1 of 1 vote.".to_owned(),
-        _ => format!("A winner needs {} of {servers} votes.", servers / 2 + 1),
+        _ => format!("A winner needs {} of {servers} votes.", majority_of(servers)),
     };
     format!("{needs} {}", vote::RULE_FOR_LOGS)
 }
@@ -322,7 +323,7 @@ impl<'a> Names<'a> {
             all.push("No server may apply another entry yet.".to_owned());
         }
         let holders = outlook.fates.iter().filter(|fates| safe_length(fates) == safe).count();
-        if safe > 0 && 2 * holders <= self.0.servers.len() {
+        if safe > 0 && holders < majority_of(self.0.servers.len()) {
             all.push(format!(
                 "Only half of the servers have entry {safe}, so no leader has committed it yet."
             ));
