@@ -69,20 +69,19 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>
     let agreement = value.as_ref().map_or(Agreement::Current, |value| value.agreement);
     let violation =
         if moment.explains(Part::Checks) { moment.analysis.part_in_violation(server) } else { None };
+    // While the page hides roles, `None` leaves out everything below that depends on the role.
     let node = if moment.parts.has(Part::Roles) { machine.node() } else { None };
     let is_deposed = node.is_some_and(|node| is_deposed(moment.analysis.world, node));
     let tally = node.and_then(|node| tally(moment, node));
 
-    let mut sentences = Vec::new();
-    if let Some(violation) = violation {
-        sentences.push(violation_sentence(moment, server, violation));
-    }
-    if violation.is_none()
-        && let Some(node) = node
-    {
-        sentences.extend(role_sentences(moment, node, tally.as_ref(), news.as_ref(), is_deposed));
-    }
+    // The sentences for the note below the logs. A violation replaces the usual ones about the role.
+    let sentences = match (violation, node) {
+        (Some(violation), _) => vec![violation_sentence(moment, server, violation)],
+        (None, Some(node)) => role_sentences(moment, node, tally.as_ref(), news.as_ref(), is_deposed),
+        (None, None) => Vec::new(),
+    };
 
+    // The badge on the server's edge, and the sentences that explain it.
     let tags = tags(moment, machine, news, agreement, is_deposed);
     let explanation = match (node, &tally) {
         (Some(node), Some(tally)) => tally::awaited(moment, node, tally),
@@ -102,6 +101,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>
         return face;
     }
 
+    // The note does not have room for every report, and chooses by rank.
     let usual_rank = rank_by_role(moment, node, is_deposed);
     let rank = if violation.is_some() { Rank::Wrong } else { moment.rank(&server.to_string(), usual_rank) };
     // Beside the subject of a card, a count that is over would only distract.
@@ -130,6 +130,7 @@ fn tags(
     is_deposed: bool,
 ) -> Vec<Tag> {
     let mut tags = Vec::new();
+    let mut shows_step_down = false;
     if let Agreement::Disagrees(other) = agreement {
         tags.push(Tag::new(format!("≠ {}", moment.names.node(other.0)), Tone::Bad));
     } else if is_deposed {
@@ -139,8 +140,9 @@ fn tags(
     {
         // Translators: a tag at a follower that has missed an election. It has little room.
         tags.push(Tag::new(tr!("still in t{term}", term = node.current_term()), Tone::Notable));
-    } else if let Some((words, tone)) = status_tag(moment, machine, news, agreement) {
-        tags.push(Tag::new(words, tone));
+    } else if let Some(status) = status_tag(moment, machine, news, agreement) {
+        shows_step_down = status == StatusTag::SteppedDown;
+        tags.push(status.tag());
     }
     if machine.clock_rate() != 1.0 {
         tags.push(Tag::new(tr!("clock {rate}", rate = format!("×{}", machine.clock_rate())), Tone::Quiet));
@@ -150,8 +152,8 @@ fn tags(
     if sync_min > usual_sync_max && moment.parts.has(Part::Hardware) {
         tags.push(Tag::new(t!("slow disk"), Tone::Quiet));
     }
-    // The reason needs the second row to itself.
-    if matches!(&tags[..], [only] if only.words == text::server::STEPPED_DOWN.get()) {
+    // The reason for stepping down needs the badge's second row to itself.
+    if shows_step_down && tags.len() == 1 {
         tags.extend(higher_term_tag(moment, machine));
     }
     tags
@@ -187,47 +189,102 @@ fn follower_sentence(moment: &Moment, node: &Node<Switchable>) -> Option<String>
     Some(tr!("{server} is still in term {term}, so it follows {leader}.", term = node.current_term()))
 }
 
-/// Returns the few words on the edge of a server. The first that applies is shown.
+/// A state of a server that is shown in a few words on its edge.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum StatusTag {
+    LostDisk,
+    Joining,
+    Removed,
+    Leaving,
+    RepeatedRequest(Repeat),
+    SteppedDown,
+    IgnoresLogs,
+    GotSnapshot,
+    Behind,
+}
+
+impl StatusTag {
+    fn tag(self) -> Tag {
+        match self {
+            StatusTag::LostDisk => Tag::new(text::server::LOST_DISK.get(), Tone::Notable),
+            StatusTag::Joining => Tag::new(text::server::JOINING.get(), Tone::Notable),
+            StatusTag::Removed => Tag::new(text::server::REMOVED.get(), Tone::Notable),
+            StatusTag::Leaving => Tag::new(text::server::LEAVING.get(), Tone::Notable),
+            StatusTag::RepeatedRequest(repeat) => {
+                let tone = if repeat == Repeat::Skipped { Tone::Quiet } else { Tone::Bad };
+                Tag::new(text::server::repeat(repeat), tone)
+            }
+            StatusTag::SteppedDown => Tag::new(text::server::STEPPED_DOWN.get(), Tone::Notable),
+            StatusTag::IgnoresLogs => Tag::new(text::server::IGNORES_LOGS.get(), Tone::Notable),
+            StatusTag::GotSnapshot => Tag::new(text::server::GOT_SNAPSHOT.get(), Tone::Quiet),
+            StatusTag::Behind => Tag::new(text::server::BEHIND.get(), Tone::Quiet),
+        }
+    }
+}
+
+/// Returns the most important state of a server. States that decide whether its vote counts come first.
 fn status_tag(
     moment: &Moment,
     machine: &Machine,
     news: Option<LogNews>,
     agreement: Agreement,
-) -> Option<(&'static str, Tone)> {
+) -> Option<StatusTag> {
     let world = moment.analysis.world;
-    let shows_logs = moment.parts.has(Part::Logs);
-    let joint = joint_configuration(world);
-    let is_old_voter = joint.is_some_and(|joint| joint.outgoing().contains(&machine.id()));
-    let is_new_voter = joint.is_some_and(|joint| joint.voters().contains(&machine.id()));
+    let server = machine.id();
     if has_lost_disk(world, machine) {
-        Some((text::server::LOST_DISK.get(), Tone::Notable))
-    } else if is_new_voter && !is_old_voter {
-        Some((text::server::JOINING.get(), Tone::Notable))
-    } else if is_removed(moment, machine.id()) {
-        Some((text::server::REMOVED.get(), Tone::Notable))
-    } else if (is_old_voter && !is_new_voter) || is_leaving(world, machine.id()) {
-        Some((text::server::LEAVING.get(), Tone::Notable))
-    } else if shows_logs
-        && !moment.is_play_scenario
-        && let Some(repeat) = moment.analysis.latest_repeat(machine)
-        // The picture of a session shows in the logs what is skipped.
-        && (repeat != Repeat::Skipped || moment.reason != Some(Reason::Session))
+        return Some(StatusTag::LostDisk);
+    }
+    if let Some(status) = membership_tag(moment, server) {
+        return Some(status);
+    }
+    if let Some(repeat) = shown_repeat(moment, machine) {
+        return Some(StatusTag::RepeatedRequest(repeat));
+    }
+    if moment.explains(Part::Roles) && moment.analysis.step_down(server).is_some() {
+        return Some(StatusTag::SteppedDown);
+    }
+    if moment.shows_missing_voting_rule() && is_voting_follower(world, machine) {
+        return Some(StatusTag::IgnoresLogs);
+    }
+    if moment.parts.has(Part::Logs) && matches!(news, Some(LogNews::Installed(_))) {
+        return Some(StatusTag::GotSnapshot);
+    }
+    // Followers are briefly behind after each write, so only a member that the user or a lesson points at gets the tag.
+    if agreement == Agreement::Behind
+        && moment.is_about(&server.to_string())
+        && member(world, server) != MemberKind::Outside
     {
-        Some((text::server::repeat(repeat), if repeat == Repeat::Skipped { Tone::Quiet } else { Tone::Bad }))
-    } else if moment.explains(Part::Roles) && moment.analysis.step_down(machine.id()).is_some() {
-        Some((text::server::STEPPED_DOWN.get(), Tone::Notable))
-    } else if moment.shows_missing_voting_rule() && is_voting_follower(world, machine) {
-        Some((text::server::IGNORES_LOGS.get(), Tone::Notable))
-    } else if shows_logs && matches!(news, Some(LogNews::Installed(_))) {
-        Some((text::server::GOT_SNAPSHOT.get(), Tone::Quiet))
-    } else if agreement == Agreement::Behind
-        && moment.is_about(&machine.id().to_string())
-        && member(world, machine.id()) != MemberKind::Outside
-    {
-        Some((text::server::BEHIND.get(), Tone::Quiet))
+        return Some(StatusTag::Behind);
+    }
+    None
+}
+
+/// Returns how a change of members affects this server, if it does.
+fn membership_tag(moment: &Moment, server: NodeId) -> Option<StatusTag> {
+    let world = moment.analysis.world;
+    let joint = joint_configuration(world);
+    let is_old_voter = joint.is_some_and(|joint| joint.outgoing().contains(&server));
+    let is_new_voter = joint.is_some_and(|joint| joint.voters().contains(&server));
+    if is_new_voter && !is_old_voter {
+        Some(StatusTag::Joining)
+    } else if is_removed(moment, server) {
+        Some(StatusTag::Removed)
+    } else if (is_old_voter && !is_new_voter) || is_leaving(world, server) {
+        Some(StatusTag::Leaving)
     } else {
         None
     }
+}
+
+/// Returns how a server has just handled a repeated request, if the stage should show that.
+fn shown_repeat(moment: &Moment, machine: &Machine) -> Option<Repeat> {
+    if !moment.parts.has(Part::Logs) || moment.is_play_scenario {
+        return None;
+    }
+    let repeat = moment.analysis.latest_repeat(machine)?;
+    // The picture of a session already marks skipped entries in the logs.
+    let is_shown_in_logs = repeat == Repeat::Skipped && moment.reason == Some(Reason::Session);
+    if is_shown_in_logs { None } else { Some(repeat) }
 }
 
 fn is_voting_follower(world: &World, machine: &Machine) -> bool {
