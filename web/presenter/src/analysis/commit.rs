@@ -131,7 +131,7 @@ impl NotCounted {
     }
 }
 
-/// Returns the state of an entry.
+/// Returns whether an entry is committed, and if not, why not.
 pub fn commit_of(world: &World, id: EntryId) -> Commit {
     let logs = || world.machines().iter().map(log_of);
     if is_committed(world, id) {
@@ -142,15 +142,19 @@ pub fn commit_of(world: &World, id: EntryId) -> Commit {
         };
     }
     let is_covered = logs().any(|log| log.snapshot_id().index >= id.index);
-    // Without a rule, the entry that was committed here may have been lost.
+    // Another entry was committed at this index. That counts only while some server still has it: a run that leaves out
+    // a rule may lose a committed entry.
     if let Some(term) = world.committed_term_at(id.index)
         && (is_covered || logs().any(|log| log.holds(EntryId { term, ..id })))
     {
         return Commit::Superseded;
     }
+    // Snapshots hold only committed entries, but it is unknown which entry had this index.
     if is_covered {
         return Commit::Hidden;
     }
+
+    // The index is still open, so the entry depends on the latest leader.
     match world.leading() {
         None => Commit::NoLeader { outdated: None },
         Some(leader) if leader.current_term() < id.term => Commit::NoLeader { outdated: Some(leader.id()) },
@@ -192,6 +196,7 @@ pub fn replica(world: &World, machine: &Machine, index: Index, id: Option<EntryI
         if index > log.snapshot_id().index {
             return Replica::Missing;
         }
+        // The snapshot covers the index. It holds the entry in question only if that is the committed one.
         return match id {
             Some(id) if !is_committed(world, id) => Replica::Covered,
             _ => Replica::InSnapshot,
@@ -201,9 +206,12 @@ pub fn replica(world: &World, machine: &Machine, index: Index, id: Option<EntryI
     if id.is_some_and(|id| id != entry) {
         return Replica::Another(entry.term);
     }
+    // The entry in a snapshot is committed, so only a committed entry is sure to be the same one.
     if id.is_none() && !is_committed {
         return Replica::Uncertain(entry.term);
     }
+
+    // The server has the entry in question. Find out how far it has got with it.
     match machine.node() {
         None => Replica::Down,
         Some(node) if index <= node.last_applied() => Replica::Applied,

@@ -151,7 +151,7 @@ fn with_leader(analysis: Analysis, leader: &Server) -> Vec<State> {
     }
     states.extend(unanswered(world));
     let others = servers(world).filter(|node| node.id() != id && runs(world, node.id()));
-    states.extend(others.filter_map(|node| trouble(analysis, leader, node)));
+    states.extend(others.filter_map(|node| why_not_following(analysis, leader, node)));
 
     let voters = configuration.all_voters();
     let running = voters.iter().filter(|voter| runs(world, **voter)).count();
@@ -169,8 +169,8 @@ fn oldest_uncommitted_command(leader: &Server) -> Option<KvCommand> {
     uncommitted.filter(|entry| entry.term == leader.current_term()).find_map(command)
 }
 
-/// Returns what keeps a running server from following the leader.
-fn trouble(analysis: Analysis, leader: &Server, server: &Server) -> Option<State> {
+/// Returns why a running server does not follow the leader, or lags behind it. `None` if there is nothing to report.
+fn why_not_following(analysis: Analysis, leader: &Server, server: &Server) -> Option<State> {
     let world = analysis.world;
     let node = server.id();
     let term = server.current_term();
@@ -178,11 +178,13 @@ fn trouble(analysis: Analysis, leader: &Server, server: &Server) -> Option<State
     let committed = leader.commit_index();
     let is_behind = server.commit_index() < committed && server.log().last().index < committed;
     match server.role() {
+        // Other roles matter here only while the server is cut off. `election` reports the connected candidates.
         RoleName::Leader if term < leader.current_term() && is_cut_off() => {
             Some(State::OldLeader { old: node, new: leader.id() })
         }
         RoleName::Candidate if is_cut_off() => Some(State::CandidateCutOff { node, term }),
         RoleName::PreCandidate if is_cut_off() => Some(State::PreCandidate { node }),
+        // No majority depends on a learner or on a server outside the cluster.
         RoleName::Follower if !leader.configuration().is_voter(node) => None,
         RoleName::Follower if !works(world, leader.id(), node) => {
             Some(State::FollowerCutOff { node, leader: leader.id() })
@@ -304,10 +306,11 @@ fn deadlock(world: &World) -> Option<State> {
     };
     let running = voters.iter().filter(|voter| can_vote(**voter)).count();
     if voters.is_empty() || running >= majority_of(voters.len()) {
-        // Enough voters run, so only the links can be at fault.
+        // Enough voters run, so only the links can be the cause.
         return (!is_connected || has_broken_link(world)).then_some(State::Disconnected);
     }
 
+    // Too few can vote. Restarting or resuming servers fixes that only if enough of them still have their disks.
     let machines = || voters.iter().filter_map(|voter| world.machine(*voter));
     let lost = machines().filter(|machine| has_lost_disk(world, machine)).count();
     let can_return = machines().any(|machine| !can_vote(machine.id()) && !has_lost_disk(world, machine));

@@ -133,20 +133,24 @@ pub fn msg_of_key(items: &[MenuItem], key: char) -> Option<ClusterMsg> {
 /// Returns all actions on a node, in the order of its menu. Those that make no sense now are there, but disabled.
 fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let node = view.node;
-    let down = view.state == NodeState::Down;
-    let paused = matches!(view.state, NodeState::Paused | NodeState::Silent);
-    let runs = !down && !paused;
-    let votes = view.member == MemberKind::Voter;
+    let is_down = view.state == NodeState::Down;
+    let is_paused = matches!(view.state, NodeState::Paused | NodeState::Silent);
+    let runs = !is_down && !is_paused;
+    let is_voter = view.member == MemberKind::Voter;
     let leads = view.state == NodeState::Leader;
     let another_leads =
         stage.nodes.iter().any(|other| other.state == NodeState::Leader && other.node != node);
-    let mut own = stage.lanes.iter().filter(|lane| lane.from == node || lane.to == node);
-    let any_cut = own.clone().any(|lane| lane.cut);
-    let any_whole = own.any(|lane| !lane.cut);
+    let mut own_links = stage.lanes.iter().filter(|lane| lane.from == node || lane.to == node);
+    let has_cut_link = own_links.clone().any(|lane| lane.cut);
+    let has_uncut_link = own_links.any(|lane| !lane.cut);
+
+    // `applies` says whether the action fits the node's state. The source of the run, such as a recording, may still
+    // forbid it.
     let item = |name, key, msg, applies| {
         let why_not = stage.source.why_forbidden(&msg);
         MenuItem::new(name, key, msg, applies, why_not)
     };
+    // Only a leader can change the members.
     let has_leader = leads || another_leads;
     let [first_change, second_change] = member_changes(view.member)
         .map(|(name, key, change)| item(name, key, ClusterMsg::Member { node, change }, has_leader));
@@ -155,16 +159,16 @@ fn items(stage: &StageView, view: &NodeView) -> Vec<MenuItem> {
     let rate = if view.has_wrong_clock { 1.0 } else { FAST_CLOCK };
     let sync_ms = (!view.is_slow).then_some(SLOW_SYNC_MS);
     vec![
-        item(t!("action on a server" => "Crash"), 'C', ClusterMsg::Crash(node), !down),
-        item(t!("action on a server" => "Restart"), 'R', ClusterMsg::Restart(node), down),
+        item(t!("action on a server" => "Crash"), 'C', ClusterMsg::Crash(node), !is_down),
+        item(t!("action on a server" => "Restart"), 'R', ClusterMsg::Restart(node), is_down),
         item(t!("action on a server" => "Pause"), 'P', ClusterMsg::Pause(node), runs),
-        item(t!("action on a server" => "Resume"), 'U', ClusterMsg::Resume(node), paused),
+        item(t!("action on a server" => "Resume"), 'U', ClusterMsg::Resume(node), is_paused),
         item(t!("action on a server" => "Time out"), 'T', ClusterMsg::TimeOut(node), runs && !leads),
-        item(t!("Transfer leadership"), 'L', ClusterMsg::TransferTo(node), runs && another_leads && votes),
+        item(t!("Transfer leadership"), 'L', ClusterMsg::TransferTo(node), runs && another_leads && is_voter),
         item(t!("Take snapshot"), 'S', ClusterMsg::TakeSnapshot(node), runs && view.commit_index > 0),
-        item(t!("Wipe disk"), 'W', ClusterMsg::WipeDisk(node), down),
-        item(t!("action on a server" => "Isolate"), 'I', ClusterMsg::Isolate(node), any_whole),
-        item(t!("action on a server" => "Heal"), 'H', ClusterMsg::Rejoin(node), any_cut),
+        item(t!("Wipe disk"), 'W', ClusterMsg::WipeDisk(node), is_down),
+        item(t!("action on a server" => "Isolate"), 'I', ClusterMsg::Isolate(node), has_uncut_link),
+        item(t!("action on a server" => "Heal"), 'H', ClusterMsg::Rejoin(node), has_cut_link),
         item(
             if view.has_wrong_clock { t!("True clock") } else { t!("Fast clock") },
             'K',

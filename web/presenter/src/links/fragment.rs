@@ -157,6 +157,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
         let (name, value) = part.split_once('=').unwrap_or((part, ""));
         match name {
             "s" => fragment.scenario = Some(value),
+            // A link to Play's scenario has only the number of its client's requests. The name selects their script.
             "demo" | "app" => {
                 let count = value.parse().map_err(|_| format!("{name}: expected a number, as in 90"))?;
                 let of_script =
@@ -174,8 +175,8 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "messages" => fragment.messages = Some(value),
             "t" => {
                 let moment = value.parse().ok().filter(|us| *us <= limits::SPAN.0);
-                let fault = || format!("t: expected whole microseconds, at most {}", limits::SPAN.0);
-                fragment.moment = Some(Micros(moment.ok_or_else(fault)?));
+                let error = || format!("t: expected whole microseconds, at most {}", limits::SPAN.0);
+                fragment.moment = Some(Micros(moment.ok_or_else(error)?));
             }
             "lesson" | "questions" => {
                 let link = if name == "lesson" { parse_lesson(value) } else { parse_question(value) };
@@ -206,6 +207,12 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             }
         }
     }
+    check_combination(&fragment)?;
+    Ok(fragment)
+}
+
+/// Refuses a part that only has a meaning together with another one, if that other part is missing.
+fn check_combination(fragment: &Fragment<'_>) -> Result<(), String> {
     if fragment.step > 0 && fragment.own.is_none() {
         return Err("step: only for own; a step of the course is written as in lesson=3.2".to_owned());
     }
@@ -215,7 +222,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
     {
         return Err(format!("{name}: only for an encoded scenario"));
     }
-    Ok(fragment)
+    Ok(())
 }
 
 /// Reads `3` or `3.2`. Lessons are numbered from 0, and their steps from 1.

@@ -115,6 +115,7 @@ impl PageSession {
             return false;
         }
         let begun = run.moves_begun();
+        // This is false after "Let it run", when the user can still step through the earlier moves.
         let is_by_hand = run.is_by_hand();
         let next_move_at = run.moves().get(begun).map(|steps| steps[0].0);
         let has_move_ended = is_by_hand && run.now() >= run.end_of_move();
@@ -125,13 +126,16 @@ impl PageSession {
                 return false;
             }
             (Msg::Playback(StepKeyMoment(Direction::Next)), None) if lesson.is_some() => return false,
+            // In an open task, the main button of the lesson says "Let it run".
             (Msg::Course(CourseMsg::Proceed), _) if has_move_ended && is_task_open() => {
                 self.update_by_hand(ByHandMsg::LetItRun)
             }
             (Msg::Playback(StepKeyMoment(Direction::Previous)), _) => {
                 self.go_to_move(begun.saturating_sub(1))
             }
+            // There is no next move, so go to the end of the last one.
             (Msg::Playback(StepKeyMoment(_)), None) if is_by_hand => self.go_to_move(begun),
+            // During a move, Play and Pause work as usual. Between two moves, they start the next one.
             (Msg::Playback(Play | TogglePlay), _) if !has_move_ended => return false,
             (Msg::Playback(StepKeyMoment(_) | Play | TogglePlay), Some(at)) => {
                 self.player.go_to(at);
@@ -152,6 +156,7 @@ impl PageSession {
             }
             // After a refused move, Undo only removes the refusal.
             (Msg::Branch(BranchMsg::Undo), _) if self.refused_move.is_some() => self.go_to_move(begun),
+            // After Undo or Redo, show the end of the move that is now the current one.
             (Msg::Branch(step @ (BranchMsg::Undo | BranchMsg::Redo)), _) => {
                 self.branching.update(step.clone(), &mut self.player);
                 if self.run().is_by_hand() {

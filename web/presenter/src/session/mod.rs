@@ -167,6 +167,7 @@ impl PageSession {
         let (demo_step, demo_pace) = self.course.play_demo(&mut self.player).unzip();
         // A demonstration makes one move after the other.
         let pause = if demo_step.is_some() { None } else { self.player.next_pause() };
+        // The moves of a run by hand have their own timing.
         if let Some(end) = pause
             && is_for_moves(self.world())
         {
@@ -177,22 +178,17 @@ impl PageSession {
         self.live.keep_up(wall_ms, &mut self.player);
         self.after_playing();
         let now = self.run().now();
-        let pace = if self.is_paced() {
-            player::pace(self.run())
-        } else if let Some(pace) = demo_pace {
-            pace
-        } else if self.course.paces_task(&self.player) {
-            player::pace_of_task(self.world(), self.player.playback.speed())
-        } else {
-            1.0
-        };
+        let pace = self.frame_pace(demo_pace);
         let span = self.player.playback.frame_span(wall_ms * pace, pause.map(|at| at - now));
         // The frame ends early at a pause, at the next step of a demonstration, and at the next caption of an answer.
         let target =
             [pause, demo_step, self.next_story_moment()].into_iter().flatten().fold(now + span, Ord::min);
+
+        // Play in slices, so that a lesson can pause the run in between, and a slow device can end the frame early.
         while self.player.is_playing() && self.run().now() < target {
             let has_more = self.player.play_slice(target);
             self.after_playing();
+            // The recording ends here. A live cluster may still add to it.
             if !has_more {
                 self.live.follow(&mut self.player);
                 return;
@@ -205,6 +201,19 @@ impl PageSession {
             if out_of_time() {
                 return;
             }
+        }
+    }
+
+    /// Returns the factor by which this frame plays faster than the chosen speed.
+    fn frame_pace(&self, demo_pace: Option<f64>) -> f64 {
+        if self.is_paced() {
+            player::pace(self.run())
+        } else if let Some(pace) = demo_pace {
+            pace
+        } else if self.course.paces_task(&self.player) {
+            player::pace_of_task(self.world(), self.player.playback.speed())
+        } else {
+            1.0
         }
     }
 
@@ -321,6 +330,7 @@ impl PageSession {
     /// Tells the other parts what the player has done.
     fn propagate(&mut self) {
         let changes = self.player.take_changes();
+        // Drop the state of the previous run, and stop loading any file that would replace the new one.
         if changes.new_run {
             self.view_options.on_new_run(&self.player.run);
             self.live.on_new_run(&self.player.run);
@@ -334,6 +344,7 @@ impl PageSession {
             // Otherwise, the result of the search would later replace the run or the lesson.
             self.counterexamples.stop_search(&mut self.outbox);
         }
+        // A refusal and the time spent reading a caption belong to the moment that the run has left.
         if changes.moved || changes.new_run {
             self.refused_move = None;
             self.story_waited_ms = 0.0;
@@ -346,10 +357,12 @@ impl PageSession {
             self.keep_present_in_diagram();
         }
         self.selection.on_changes(&changes, &mut self.player);
+        // A lesson selects something to explain it, so the menu of actions stays closed.
         if let Some(selection) = self.course.take_selection() {
             self.selection.select(selection, &mut self.player);
             self.selection.close_menu();
         }
+        // These three explain a violation themselves, so the break-point must not interrupt them.
         self.player.breakpoints.ignores_violations =
             self.shows_lesson() || self.faq_entry().is_some() || is_log;
     }

@@ -133,15 +133,9 @@ impl PageSession {
         }
         if let Some(link) = parsed.broken {
             self.open_counterexample_link(link)?;
+            // The link may have started a search instead, which does not have a run to show yet.
             if self.counterexample().is_some() {
-                let player = &mut self.player;
-                if let Some(moment) = parsed.moment
-                    && moment != player.run.now()
-                    && !player.simulate_to(moment)
-                {
-                    player.notices.show(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR.get()));
-                }
-                player.set_playing(parsed.plays);
+                self.seek_in_counterexample(&parsed);
             }
             return Ok(());
         }
@@ -153,12 +147,25 @@ impl PageSession {
             player.set_playing(parsed.plays || parsed.panels.is_none());
             return Ok(());
         };
+        // The link has either the name of a scenario in the library, or a whole encoded scenario.
         match scenario::library().iter().position(|builtin| builtin.stem == linked) {
             Some(position) => self.library.load(position, player),
             None => player.load(scenario_of_link(linked, parsed.scripted_requests)?, None),
         }
         go_to_linked_moment(&parsed, player);
         Ok(())
+    }
+
+    /// Moves the open counterexample to the link's moment, if it has one, and plays if the link says so.
+    fn seek_in_counterexample(&mut self, link: &Fragment<'_>) {
+        let player = &mut self.player;
+        if let Some(moment) = link.moment
+            && moment != player.run.now()
+            && !player.simulate_to(moment)
+        {
+            player.notices.show(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR.get()));
+        }
+        player.set_playing(link.plays);
     }
 
     /// Puts the logs of a link on the stage. Their dialog opens too, unless the link asks for their run.

@@ -36,6 +36,10 @@ pub struct LogChange {
 impl ReceiverChecks {
     /// Adds a line for each of the five steps of Figure 2: the term, the previous entry, conflicts, new entries,
     /// and the commit index.
+    ///
+    /// For example, a follower has the terms `1 1 2`, and gets entry 3 of term 3 after entry 2 of term 1. The first two
+    /// lines hold. The third finds the conflict at index 3, and is the deciding one. The follower still goes on to
+    /// append the entry.
     pub(super) fn append_request(&mut self, delivery: &Delivery, request: &AppendEntries) {
         let Delivery { message, before, after, facts } = delivery;
         let is_accepted = facts.iter().any(|fact| matches!(fact, Fact::AppendAccepted { .. }));
@@ -45,6 +49,7 @@ impl ReceiverChecks {
         let passes_term_check = message.term >= before.current_term() || !is_ignored;
         self.term_of_request(delivery, passes_term_check);
 
+        // Step 2: does the log have the entry before the new ones?
         let previous_line = self.lines.len();
         let theirs = request.prev_log;
         let ours = match before.log().get(theirs.index) {
@@ -55,10 +60,12 @@ impl ReceiverChecks {
         };
         let sign = Sign::of(!is_refused).by_rule(ours == Some(theirs));
         self.add(Check::Append(AppendCheck::Previous { theirs, ours, is_ignored }), sign);
+        // The receiver has dropped the request without an answer, so it has not reached the later steps.
         if is_ignored {
             self.decided_at.get_or_insert(previous_line);
         }
 
+        // Step 3: a correct follower removes entries if, and only if, one conflicts.
         let keeps_line = self.lines.len();
         let change = LogChange::of(delivery, request);
         let has_conflict = change.conflict.is_some();
@@ -71,6 +78,7 @@ impl ReceiverChecks {
             self.add(keeps, Sign::Holds.by_rule(!has_conflict && !removes));
         }
 
+        // Steps 4 and 5 cannot fail.
         let appends_line = self.lines.len();
         self.add(Check::Append(AppendCheck::Appends(change)), Sign::Holds);
         let commits = AppendCheck::Commits { from: before.commit_index(), to: after.commit_index() };

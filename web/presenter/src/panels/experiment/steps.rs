@@ -48,16 +48,19 @@ pub(super) fn next_step(experiment: Option<Experiment>, session: &PageSession) -
     let state = session.analysis().states().swap_remove(0);
     let lost_disks = world.machines().iter().filter(|machine| has_lost_disk(world, machine)).count();
     let now = Situation { world, results: session.run().results(), state, leader };
+
+    // The visitor may have done anything to the cluster, so first deal with the obstacles to the experiment.
     if now.state == State::Disconnected && has_broken_link(world) {
         return heal(t!("No side has a majority. Heal the links."));
     }
-    // Such a cluster has another majority, or elects no other leader.
+    // Such a cluster has a different majority than the experiments assume, or cannot elect another leader.
     if now.results.has_lost_voter() || lost_disks > 1 || matches!(now.state, State::TooSlow(_)) {
         return Step {
             sentence: t!("The experiment cannot work in this run any more."),
             button: Some((tr!("Start over"), vec![LibraryMsg::LoadPlayScenario.into()])),
         };
     }
+    // Two experiments are about a partition, so they expect cut links.
     let needs_all_links = !matches!(experiment, Experiment::WriteToBothSides | Experiment::Heal);
     if needs_all_links && has_broken_link(world) {
         return heal_first();

@@ -72,6 +72,7 @@ pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bo
         } else if failure.is_some() {
             (TaskState::Failed, None)
         } else if row.iter().all(|(part, _)| part.is_ban()) {
+            // The student has not broken this ban, so it is not listed.
             continue;
         } else if row.iter().all(|(_, status)| *status == Status::Done) {
             // A student who has stopped too many servers must not be told that this part is done.
@@ -81,9 +82,11 @@ pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bo
                 (TaskState::Done, None)
             }
         } else if has_task_failed {
+            // The student has to start over, so advice on this row would not help.
             (TaskState::Open, None)
         } else if is_next {
-            // Looking ahead is too slow for every frame.
+            // Only the first open row says what is missing. Looking ahead is too slow for every frame, so that is done
+            // only while the run is paused.
             let is_waiting_enough = || !is_playing && attempt.is_waiting_enough(run, start..end);
             (TaskState::Open, mistake(row, run).or_else(|| missing(row, run, is_waiting_enough)))
         } else {

@@ -300,7 +300,7 @@ fn task_rule(task: &Task, session: &PageSession) -> String {
 /// Returns the main button for the student's next action. A card may have its own name for it.
 fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonView {
     let attempt = &open.attempt;
-    let own = attempt.card().and_then(|card| card.button.as_deref()).map(|name| open.words(name));
+    let card_label = attempt.card().and_then(|card| card.button.as_deref()).map(|name| open.words(name));
     // Scripts find the playback's buttons by the names Play and Pause, so the main button has longer ones.
     let (name, kind) = match action {
         Action::Demonstrate if session.player.is_playing() && open.has_demo() => {
@@ -310,7 +310,8 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
             (t!("Pause the run"), ButtonKind::Pause)
         }
         Action::Demonstrate if attempt.page() == Page::Question => (t!("See what happens"), ButtonKind::Play),
-        Action::Demonstrate => (own.unwrap_or(t!("Play this step")), ButtonKind::Play),
+        Action::Demonstrate => (card_label.unwrap_or(t!("Play this step")), ButtonKind::Play),
+        // This task must be solved message by message, so the button must not let the run go on by itself.
         Action::Play if session.course.forbids_big_moves(session.run()) && !open.has_demo() => {
             (t!("Your move: select a server or a message"), ButtonKind::Wait)
         }
@@ -318,15 +319,18 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
             (LET_IT_RUN.get(), ButtonKind::Play)
         }
         Action::Play => (t!("Play the run"), ButtonKind::Play),
-        Action::Select(_) => (own.unwrap_or(t!("Show why")), ButtonKind::Other),
+        Action::Select(_) => (card_label.unwrap_or(t!("Show why")), ButtonKind::Other),
+        // A question without cards stands alone. In a lesson, the student predicts what the run will show.
         Action::Answer if attempt.lesson.cards.is_empty() => (t!("That is my answer"), ButtonKind::Answer),
         Action::Answer => (t!("That is my prediction"), ButtonKind::Answer),
         Action::StartOver if attempt.state.was_shown => (t!("Try it yourself"), ButtonKind::Other),
         Action::StartOver => (t!("Try again"), ButtonKind::Other),
-        Action::Next if attempt.position() + 1 < attempt.pages.len() => match own {
+        // If a card has an action, its label names that action, and does not fit turning the page.
+        Action::Next if attempt.position() + 1 < attempt.pages.len() => match card_label {
             Some(name) if attempt.is_only_text() => (name, ButtonKind::Other),
             _ => (t!("next page" => "Next"), ButtonKind::Other),
         },
+        // On the last page, the button says where the course goes on.
         Action::Next => match (open.unit, session.course.syllabus.next(open.unit)) {
             (Unit::Lesson(LAST_ESSENTIAL), _) => (t!("Finish the essentials"), ButtonKind::Ending),
             (Unit::Lesson(_), None) => (t!("Finish the course"), ButtonKind::Ending),

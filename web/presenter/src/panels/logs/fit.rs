@@ -128,6 +128,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     // No width has room for more, however many entries were removed.
     let indexes = first..=last.min(view.last + 2 * RECENT_INDEXES);
     let labels_em: Vec<f64> = indexes.clone().map(|index| widest_label(view, index)).collect();
+    // A snapshot also spans the columns that it covers. Its own column adds only the width that its words still lack.
     let mut snapshot: f64 = 0.0;
     for row in view.rows.iter().filter(|row| row.snapshot > 0) {
         let covered_em = (row.snapshot + 1).saturating_sub(first) as f64 * TERM_EM;
@@ -139,6 +140,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     let as_terms = names + snapshot + labels_em.len() as f64 * TERM_EM + marks;
     let with_labels = as_terms + labels_em.iter().sum::<f64>();
 
+    // The widths so far are in em, so each of the two layouts has a largest font that fits. Choose between them.
     let terms_px = largest_font_px(width_px, as_terms, votes);
     let labels_px = largest_font_px(width_px, with_labels, votes);
     let is_short = labels_em.len() <= SHORT_LOG;
@@ -153,6 +155,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
 
     let widths = labels_em.iter().map(|label| if is_narrow { TERM_EM } else { TERM_EM + label });
     let columns = indexes.zip(widths).map(|(index, width)| Column::single(index, width)).collect();
+    // The logs overflow if the font had to be raised to its minimum. They are then folded, with these exceptions.
     let scrolls = font_px > if is_narrow { terms_px } else { labels_px };
     // In these two cases, the style sheet makes the votes narrower instead.
     let is_squeezed = is_narrow || (is_short && view.notes.iter().any(|note| note.decisive.is_some()));

@@ -45,6 +45,7 @@ pub struct PictureOptions {
 pub fn log_picture(session: &PageSession, stretches: &[Stretch], options: &PictureOptions) -> LogView {
     let mut view = LogView::default();
     let labels = labels(session, options.parts);
+    // Use the longest labels that fit. If none fit, the picture with the shortest ones stays.
     for label in &labels {
         view = whole_picture(session, options, *label);
         if !view.fit.scrolls && !view.fit.is_narrow {
@@ -58,6 +59,7 @@ pub fn log_picture(session: &PageSession, stretches: &[Stretch], options: &Pictu
     if session.view() != PageView::Learn || options.parts.has(Part::Laboratory) {
         view.message = MessageMarks::of(session).unwrap_or_default();
     }
+    // Fold logs that begin before the recent indexes or are too wide, or whose columns must stay put under the mouse.
     let is_hidden = options.width_px == 0.0 || !options.parts.has(Part::Logs);
     let is_whole = view.built.0 == view.first && !view.fit.needs_folds && options.focus.held.is_empty();
     if !is_hidden && !is_whole {

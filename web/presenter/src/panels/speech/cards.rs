@@ -60,6 +60,7 @@ impl Cards {
     pub(super) fn lines_since(&self, earlier: &Cards) -> Vec<String> {
         let mut lines = Vec::new();
         let is_same_page = self.page == earlier.page;
+        // Begin with at most one change of the whole page, the largest one.
         if self.heading != earlier.heading {
             lines.push(self.heading.as_str());
         } else if is_same_page && self.run != earlier.run {
@@ -84,6 +85,7 @@ impl Cards {
                 lines.push(line);
             }
         }
+        // A screen reader needs plain sentences, without the marks for bold words.
         let paragraphs = lines.into_iter().flat_map(str::lines).filter(|paragraph| !paragraph.is_empty());
         paragraphs.map(|paragraph| as_sentence(paragraph.replace("**", ""))).collect()
     }

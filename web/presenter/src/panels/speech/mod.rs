@@ -46,6 +46,7 @@ impl Speaker {
             self.due_ms = None;
             return None;
         }
+        // The first change starts a short wait, so that the changes that follow it are announced with it.
         if now_ms < *self.due_ms.get_or_insert(now_ms + GATHER_MS) {
             return None;
         }
@@ -57,6 +58,8 @@ impl Speaker {
         let is_playing = session.player.is_playing();
         let silence_ms = now_ms - self.spoke_ms;
         let announcer = &mut session.player.announcer;
+        // A playing run has more news than anybody can listen to, so news is spaced out unless the user waits for it. A
+        // commit that comes at the wrong time is dropped. Other news stays queued for a later call.
         let is_awaited = announcer.is_urgent() || (!new_lines.is_empty() && !cards.can_wait);
         if is_playing && (is_awaited || silence_ms < COMMIT_MS) {
             announcer.forget_commit();
@@ -64,6 +67,7 @@ impl Speaker {
         if is_playing && !is_awaited && silence_ms < NEWS_MS {
             return None;
         }
+        // Only now do the cards count as heard, so lines that were held back above are still new at the next call.
         self.cards = cards;
         let mut sentences = self.take_news(session, parts);
         sentences.extend(new_lines);

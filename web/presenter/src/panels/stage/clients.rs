@@ -101,6 +101,7 @@ fn client_view<'a>(moment: &Moment<'a>, position: u32, client: &'a Client) -> Cl
     let name = if is_you(client.id()) { YOU.to_owned() } else { client.id().to_string() };
     let mut view = ClientView { name, server: None, lines: Vec::new(), is_wrong: false, report: None };
     let Some(request) = moment.analysis.request(client) else { return view };
+    // A request that Play's scripted client has abandoned would distract from the visitor's requests.
     if moment.is_play_scenario && is_left_over(client, moment.analysis.world.now()) {
         return view;
     }
@@ -117,13 +118,20 @@ fn client_view<'a>(moment: &Moment<'a>, position: u32, client: &'a Client) -> Cl
         }
     }
     if !has_room || view.lines.len() > LINES_MAX {
-        // The form tells of the visitor, and the requests of a script would compete with the caption.
-        let is_routine = is_you(client.id()) || view.name == SCRIPTED_CLIENT || client.setup().is_some();
-        let usual = if moment.yields_to_caption && is_routine { Rank::Aside } else { Rank::Client };
-        let rank = if view.is_wrong { Rank::Wrong } else { moment.rank(&view.name, usual) };
-        view.report = Some(Report::new(rank, view.sentence()));
+        view.report = Some(Report::new(report_rank(moment, client, &view), view.sentence()));
     }
     view
+}
+
+/// Returns how important a client's report is for the note below the logs.
+fn report_rank(moment: &Moment, client: &Client, view: &ClientView) -> Rank {
+    if view.is_wrong {
+        return Rank::Wrong;
+    }
+    // The form already reports the visitor's requests, and automatic requests would compete with the caption.
+    let is_routine = is_you(client.id()) || view.name == SCRIPTED_CLIENT || client.setup().is_some();
+    let usual = if moment.yields_to_caption && is_routine { Rank::Aside } else { Rank::Client };
+    moment.rank(&view.name, usual)
 }
 
 /// Returns the lines beside a client: its request, the status of that, and any details.

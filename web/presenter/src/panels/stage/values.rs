@@ -118,6 +118,7 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     if is_invented(world, machine, key) {
         return None;
     }
+    // The outer `None` means that a recording does not have the value; the inner one, that the key is not set.
     let own = value(world, machine, key);
     let (words, spoken) = match own.as_ref().map(Option::as_deref) {
         None => ("?", t!("value of a key" => "not reported")),
@@ -126,6 +127,8 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
         Some(Some(value)) => (value, value),
     };
     let is_set = matches!(own, Some(Some(_)));
+    // Inside a server, a value such as "leader" or "3" could be read as its role or term. Quotes or the key prevent
+    // that.
     let is_quoted = looks_like_label(words);
     let is_number = words.starts_with(|first: char| first.is_ascii_digit());
     let has_other_keys = may_have_other_keys(world, key);

@@ -55,12 +55,15 @@ impl PageSession {
     /// which they can have their effect.
     fn change_simulation(&mut self, msg: &ClusterMsg) -> Result<(), String> {
         let is_free_run = self.is_free_run();
+        // The visitor's requests must reach the log in order, so wait until this one cannot overtake an earlier one.
         if is_free_run && matches!(msg, ClusterMsg::Request { .. }) {
             visitor_requests::cancel_retries(&mut self.player.run);
             if let Some(at) = visitor_requests::end_of_race(self.run()) {
                 self.player.play_to(at);
             }
         }
+
+        // Turn the action into commands. A split vote also needs the right moment, `at`.
         let run = self.run();
         let (at, mut commands) = if *msg == ClusterMsg::SplitVote {
             match advice::split(run.present()) {
@@ -84,6 +87,8 @@ impl PageSession {
         if let Some(why) = refusal {
             return Err(why.to_owned());
         }
+
+        // The action is allowed. Work out the advice before the commands change the run, and then execute them.
         let wait_notice = at.filter(|at| *at > run.now()).map(advice::of_wait);
         let advice = advice::if_no_election_starts(msg, &commands, run.present()).or(wait_notice);
         let at = at.or_else(|| play_scenario::end_of_race(run, &commands));
@@ -91,6 +96,7 @@ impl PageSession {
         if let Some(at) = at {
             self.player.go_to(at);
         }
+        // The user's first action in the run of a common question lets that run go on, so that its effect is seen.
         let takes_over_faq = self.is_faq_untouched();
         let began_branch = self.player.execute(&commands).map_err(|why| of_command(&why))?;
         if takes_over_faq {
@@ -104,6 +110,8 @@ impl PageSession {
             visitor_requests::cancel_retries(&mut self.player.run);
         }
         self.after_playing();
+
+        // Show the advice and any news about branches as one notice.
         // The later steps of Play's scenario are only its client's requests.
         let later = if self.shows_play_scenario() { 0..0 } else { self.run().later_steps() };
         let news = self.branching.notice_after_commands(began_branch, later, &self.player);

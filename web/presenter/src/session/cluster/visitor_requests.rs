@@ -71,6 +71,10 @@ pub(super) fn cancel_retries(run: &mut ActiveRun) {
 
 /// Plays the latest actions again, with this client's open request sent only once. The client has not repeated it yet,
 /// so the past stays the same. `None` if the request needs no change.
+///
+/// For example, the visitor sends a write, and then isolates the leader before it answers. Each retry would add another
+/// entry to that leader's log. The flag `once` is part of the request's command, so both actions are undone, and done
+/// again with the flag set.
 fn with_request_asked_once(timeline: &Timeline, name: &str) -> Option<Timeline> {
     let present = timeline.present();
     let mut events = Vec::new();
@@ -87,28 +91,31 @@ fn with_request_asked_once(timeline: &Timeline, name: &str) -> Option<Timeline> 
     }
     // The client's last requests in the journal still wait in its queue. The open one comes just before them.
     let own = present.journal().iter().enumerate().filter(|(_, (_, command))| is_request_of(command, name));
-    let (place, _) = own.rev().nth(client.queued())?;
+    let (position, _) = own.rev().nth(client.queued())?;
 
     // Undo the visitor's actions back to that request, change it, and do them all again.
     let mut earlier = Branches::new(timeline.clone());
-    let mut deeds = Vec::new();
-    while let Some(deed) = earlier.timeline().present().last_deed().filter(|deed| deed.place >= place) {
+    let mut actions = Vec::new();
+    while let Some(action) =
+        earlier.timeline().present().last_deed().filter(|action| action.place >= position)
+    {
         earlier.undo(&mut events);
-        deeds.push(deed);
+        actions.push(action);
     }
     // A request that came with a link is no action of the visitor.
-    let request = deeds.last_mut().filter(|deed| deed.place == place)?;
+    let request = actions.last_mut().filter(|action| action.place == position)?;
     let [Command::Request { once, .. }] = &mut request.commands[..] else { return None };
     *once = true;
-    let mut again = earlier.timeline().clone();
-    for deed in deeds.iter().rev() {
-        again.seek(deed.at, &mut events);
-        again.act(&deed.commands, &mut events).ok()?;
+    let mut replay = earlier.timeline().clone();
+    for action in actions.iter().rev() {
+        replay.seek(action.at, &mut events);
+        replay.act(&action.commands, &mut events).ok()?;
     }
-    if again.present().now() < present.now() {
-        again.seek(present.now(), &mut events);
+    if replay.present().now() < present.now() {
+        replay.seek(present.now(), &mut events);
     }
-    (again.event_count() == timeline.event_count()).then_some(again)
+    // A different number of events means that the past has changed after all. The run then stays as it is.
+    (replay.event_count() == timeline.event_count()).then_some(replay)
 }
 
 fn is_request_of(command: &Command, name: &str) -> bool {
