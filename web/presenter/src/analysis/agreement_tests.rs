@@ -123,7 +123,7 @@ impl<'a> Screen<'a> {
         let all = [analysis.vote_tally(server), analysis.copy_tally(server), analysis.read_tally(server)];
         let mut tallies = all.into_iter().flatten();
         let is_shown = |tally: &Tally| tally.counts.last() == Some(&count);
-        Some(tallies.find(is_shown).expect("the marks are those of a tally").subject)
+        Some(tallies.find(is_shown).expect("the marks belong to a tally").subject)
     }
 
     fn compare_votes(&mut self, node: NodeId) {
@@ -218,11 +218,11 @@ impl<'a> Screen<'a> {
         if is_accused
             && matches!(self.session.analysis().part_in_violation(node), Some(PartInViolation::Lacks(_)))
         {
-            self.agree("broken promise", note.sentence.contains("lacks the entry"), &note);
+            self.agree("broken guarantee", note.sentence.contains("lacks the entry"), &note);
         }
         if matches!(note.news, Some(LogNews::Rival { .. })) {
             let when = note.words.find(" once").map_or(".", |at| &note.words[at..]);
-            let leader = self.logs.leader.expect("the entry is that of a leader");
+            let leader = self.logs.leader.expect("the entry belongs to a leader");
             let row = &self.logs.rows[leader as usize];
             let old = row.cells.iter().rfind(|cell| cell.term < row.cells[row.cells.len() - 1].term);
             if let Some(old) = old {
@@ -479,7 +479,7 @@ fn all_parts_agree_on_every_page_of_every_lesson() {
     }
     assert_compared(
         &compared,
-        "winner in the inspector, side that waits, rival, broken promise, entry read aloud, flaw of the request",
+        "winner in the inspector, side that waits, rival, broken guarantee, entry read aloud, flaw of the request",
     );
 }
 

@@ -16,7 +16,7 @@ pub(crate) enum Announcement {
     Election,
     /// This event ends a request of the visitor.
     Answer(Box<Event>),
-    /// A command that is no news, such as a changed setting.
+    /// A command that is not news, such as a changed setting.
     Command(Box<Event>),
     /// The finding of a check.
     Finding(Box<Event>),

@@ -34,8 +34,8 @@ pub(crate) struct RepeatedEntry {
     pub(crate) is_skipped: bool,
 }
 
-/// Returns the session of the client whose last request is twice in the newest log. Without one, it is that of the
-/// client that has waited longest, or else of the one that wrote last.
+/// Returns the session of the client whose last request is twice in the newest log. Without one, it is the session of
+/// the client that has waited longest, or else of the one that wrote last.
 pub(crate) fn client_session(world: &World) -> Option<ClientSession> {
     let newest = servers(world).max_by_key(|node| (node.log().last(), node.last_applied()))?;
     let requests = latest_requests(newest);

@@ -13,7 +13,7 @@ pub use crate::history::writes::command;
 /// How many entries are searched for a request.
 pub const LOOK_BACK: usize = 24;
 
-/// How a server's value relates to those of the others.
+/// How a server's value relates to the other servers' values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Agreement {
     /// No running server has a newer one.
@@ -43,7 +43,7 @@ impl Agreement {
 }
 
 impl Analysis<'_> {
-    /// Returns how a server's value of this key relates to those of the others. `None` while it is down.
+    /// Returns how a server's value of this key relates to the other servers' values. `None` while it is down.
     pub fn agreement(self, machine: &Machine, key: &str) -> Option<Agreement> {
         let applied = machine.node()?.last_applied();
         if let Some(other) = self.opponent(machine, key) {

@@ -18,7 +18,7 @@ pub enum Health {
     NoLeader,
     /// There is no leader with a majority, and votes take longer than the timers.
     TooSlow(SlowNetwork),
-    /// Nothing can be committed until somebody mends the cluster.
+    /// Nothing can be committed until somebody fixes the cluster.
     NoMajority,
 }
 

@@ -21,7 +21,7 @@ pub enum Outlook {
     },
     /// These servers ask for votes.
     Election(Vec<Votes>),
-    /// No server can win until somebody mends the cluster.
+    /// No server can win until somebody fixes the cluster.
     Stuck(Stuck),
 }
 

@@ -25,7 +25,7 @@ pub enum LogNews {
     Matched { leader: NodeId, at: EntryId },
     /// The event `seq` has removed the entries from `first` to `last`. The logs had matched at `matched`.
     Replaced { leader: NodeId, matched: EntryId, first: EntryId, last: Index, seq: u64 },
-    /// The server has compared its last entry with that of a candidate for this term (§5.4.1).
+    /// The server has compared its last entry with the last entry of a candidate for this term (§5.4.1).
     Voted { candidate: NodeId, term: Term, ours: EntryId, theirs: EntryId, is_granted: bool, pre_vote: bool },
     /// It has installed a snapshot up to this index.
     Installed(Index),
@@ -41,9 +41,9 @@ pub enum LogNews {
     UnsyncedVote(NodeId),
     /// Its copies do not count.
     LostDisk,
-    /// A broken promise: it has led, or applied another entry, without this committed one. `by` applied that first.
+    /// A broken guarantee: it has led, or applied another entry, without this committed one. `by` applied that first.
     Lacks { entry: EntryId, by: Option<NodeId> },
-    /// A broken promise: another log has this entry too, but differs up to it.
+    /// A broken guarantee: another log has this entry too, but differs up to it.
     Mismatched(EntryId),
 }
 
@@ -135,7 +135,7 @@ impl<'a> Analysis<'a> {
                         });
                     }
                 }
-                // A follower that was merely behind is no news once the leader has its answer.
+                // A follower that was merely behind is not news once the leader has its answer.
                 EventKind::Fact(Fact::MatchAdvanced { follower, .. }) => {
                     if let Some(news) = news.get_mut(follower.0 as usize) {
                         news.take_if(|news| matches!(news, LogNews::Matched { .. }));
@@ -148,7 +148,7 @@ impl<'a> Analysis<'a> {
         news
     }
 
-    /// Returns the news of each log: what has lately happened to it, a danger, or a broken promise.
+    /// Returns the news of each log: what has lately happened to it, a danger, or a broken guarantee.
     pub fn log_news(self) -> Vec<Option<LogNews>> {
         let mut news = self.log_events();
         for (node, danger) in endangered_entry(self.world).into_iter().flatten() {

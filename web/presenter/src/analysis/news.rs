@@ -77,7 +77,7 @@ pub enum News {
         voters: usize,
         learners: usize,
     },
-    /// A leader has stepped down because it is no voter any more.
+    /// A leader has stepped down because it is no longer a voter.
     Retired {
         node: NodeId,
     },
@@ -237,7 +237,7 @@ fn news(event: &Event, world: &World, past: Past) -> Option<News> {
             News::Crashed { node, was_leader: led_before(event, node, past) }
         }
         (EventKind::Restart { hard_state, last, .. }, Some(node)) => {
-            // The first start of a server is no news.
+            // The first start of a server is not news.
             if world.machine(node)?.boots() <= 1 {
                 return None;
             }
@@ -289,7 +289,7 @@ fn of_commit(leader: NodeId, from: Index, last: EntryId, world: &World) -> Optio
     let log = logs.find(|log| log.get(to).is_some_and(|entry| entry.term == term))?;
     let committed = (from.0 + 1..=to.0).rev().map_while(|index| log.get(Index(index)));
     let mut configurations = committed.filter_map(|entry| match &entry.payload {
-        // A new leader commits old entries again, and those are no news.
+        // A new leader commits old entries again, and those are not news.
         Payload::Configuration(configuration) if entry.term == term => Some(configuration),
         _ => None,
     });

@@ -95,7 +95,7 @@ pub(super) fn latest_term(world: &World) -> Term {
     world.machines().iter().map(|machine| vote_of(machine).0).max().unwrap_or_default()
 }
 
-/// Returns a server's term and its vote in that term. A crashed one has those of its disk.
+/// Returns a server's term and its vote in that term. For a crashed server, they come from its disk.
 pub(super) fn vote_of(machine: &Machine) -> (Term, Option<NodeId>) {
     let disk = machine.disk().hard_state();
     machine.node().map_or((disk.current_term, disk.voted_for), |node| (node.current_term(), node.voted_for()))

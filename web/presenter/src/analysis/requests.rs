@@ -22,7 +22,7 @@ pub struct Request<'a> {
     /// The server for which its client waits, or from which it has its answer. A recording does not say which was asked.
     pub server: Option<NodeId>,
     pub progress: Progress<'a>,
-    /// How its answer breaks a promise.
+    /// How its answer breaks a guarantee.
     pub flaw: Option<Flaw>,
 }
 

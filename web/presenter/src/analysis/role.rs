@@ -32,7 +32,7 @@ pub(crate) struct LostLeadership<'a> {
 pub enum Following {
     Paused,
     LostDisk,
-    /// It is no voter.
+    /// It is not a voter.
     NoVote,
     /// It knows of no leader, and its timer runs.
     NoLeader,
@@ -50,7 +50,7 @@ pub enum Silence {
     /// The leader has crashed.
     Down,
     Paused,
-    /// That server is no leader any more.
+    /// That server is no longer a leader.
     SteppedDown,
     /// That server leads a later term.
     Reelected,

@@ -21,7 +21,7 @@ type Server = Node<Switchable>;
 pub enum State {
     /// Too few voters run with their disks.
     TooFewRunning { running: usize, voters: usize, has_lost_disks: bool },
-    /// So many voters have lost their disks that the others are no majority.
+    /// So many voters have lost their disks that the others are not a majority.
     DisksLost { lost: usize, voters: usize },
     /// Enough voters run, but the links let none of them win an election.
     Disconnected,
@@ -35,7 +35,7 @@ pub enum State {
     Rivals { nodes: Vec<NodeId>, term: Term },
     /// Several candidates have shared the votes of the running servers, and none has a majority.
     SplitVote { nodes: Vec<NodeId>, term: Term },
-    /// So many servers have refused a candidate that the others are no majority.
+    /// So many servers have refused a candidate that the others are not a majority.
     Refused { node: NodeId },
     /// This is the oldest command of the leader's own term that it has not committed. Play's scripted client may have sent it.
     Copying { leader: NodeId, op: Op, quorum: Quorum, is_scripted: bool },
@@ -78,7 +78,7 @@ impl State {
         }
     }
 
-    /// Whether nothing can be committed until somebody mends the cluster.
+    /// Whether nothing can be committed until somebody fixes the cluster.
     pub fn is_deadlock(&self) -> bool {
         matches!(self, State::TooFewRunning { .. } | State::DisksLost { .. } | State::Disconnected)
     }

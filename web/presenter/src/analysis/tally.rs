@@ -113,7 +113,7 @@ impl Count {
 }
 
 impl Analysis<'_> {
-    /// Returns the votes of a candidate, or those of a leader that has just won.
+    /// Returns the votes of a candidate, or of a leader that has just won.
     pub fn vote_tally(self, node: &Node<Switchable>) -> Option<Tally> {
         let (subject, votes) = match node.role() {
             RoleName::Follower => return None,

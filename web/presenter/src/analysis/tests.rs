@@ -152,7 +152,8 @@ fn judge_entry(
     predictions.safe.extend((risk == Risk::Safe && !witness.is_committed(id)).then_some(id));
 }
 
-/// Nobody is elected in a cluster that was called stuck, until it is mended. No other entry takes the place of a safe one.
+/// Nobody is elected in a cluster that was called stuck, until it is fixed. No other entry takes the place of a safe
+/// one.
 fn judge_predictions(run: &RandomRun, predictions: &mut Predictions, verdicts: &mut Verdicts) {
     #[derive(Debug)]
     enum Prediction {
@@ -161,10 +162,10 @@ fn judge_predictions(run: &RandomRun, predictions: &mut Predictions, verdicts: &
     }
     let witness = &run.witness;
     if let Some(since) = predictions.stuck_since.take() {
-        let mends = |kind: &EventKind| {
+        let is_fix = |kind: &EventKind| {
             matches!(kind, EventKind::Fault(_) | EventKind::Restart { .. } | EventKind::Resume)
         };
-        let mut untouched = witness.events[since..].iter().take_while(|event| !mends(&event.kind));
+        let mut untouched = witness.events[since..].iter().take_while(|event| !is_fix(&event.kind));
         let is_true = !untouched.any(|event| elections::new_role(event) == Some(RoleName::Leader));
         verdicts.judge(run, "Prediction", &Prediction::Stuck, is_true);
     }

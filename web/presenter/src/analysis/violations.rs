@@ -1,4 +1,4 @@
-//! The part that each server has in a broken promise. It stays as long as the verdict does.
+//! The part that each server has in a broken guarantee. It stays as long as the verdict does.
 
 use mini_raft_core::check::Property;
 use mini_raft_core::raft::{EntryId, NodeId, RoleName, Term};
@@ -24,7 +24,7 @@ const OFFENDERS: [(Property, usize); 10] = [
     (Property::Durability, 1),
 ];
 
-/// One side of a broken promise.
+/// One side of a broken guarantee.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PartInViolation {
     /// It leads this term, and so does its rival.
@@ -38,7 +38,7 @@ pub enum PartInViolation {
 }
 
 impl<'a> Analysis<'a> {
-    /// Whether any promise has been broken.
+    /// Whether any guarantee has been broken.
     pub fn is_broken(self) -> bool {
         !self.checks.violations().is_empty()
     }
@@ -51,7 +51,7 @@ impl<'a> Analysis<'a> {
             .any(|(_, violation)| violation.property == Property::LogMatching.name())
     }
 
-    /// Returns the part of a server in a broken promise, if it has one.
+    /// Returns the part of a server in a broken guarantee, if it has one.
     ///
     /// Two leaders of one term come first, then a present leader that lacks a committed entry, because the stage can
     /// still show both sides of these. Any other violation is only named.

@@ -7,7 +7,7 @@ use mini_raft_course::experiments::CLIENTS;
 
 use crate::msg::is_you;
 
-/// Returns those of the visitor's clients that have sent a request.
+/// Returns the visitor's clients that have sent a request.
 pub(crate) fn own_clients(world: &World) -> impl Iterator<Item = &Client> {
     world.clients().filter(|client| is_you(client.id()))
 }

@@ -51,7 +51,7 @@ pub enum NoVote {
     AlreadyVoted,
     LaterTerm,
     HasLeader,
-    /// It has promised a leader to ignore candidates for a while, and may know no leader any more.
+    /// It has promised a leader to ignore candidates for a while, and may no longer know a leader.
     KeepsLease,
     LostDisk,
     /// It has refused, and the reason is no longer remembered.
@@ -125,7 +125,7 @@ pub fn would_miss(ballot: &Ballot) -> Missing {
     })
 }
 
-/// Whether a server was no voter any more when it won. It voted for itself then, but that did not count (thesis 4.2.2).
+/// Whether a server was no longer a voter when it won. It voted for itself then, but that did not count (thesis 4.2.2).
 pub(super) fn won_as_outsider(leader: &Node<Switchable>) -> bool {
     !leader.configuration().is_voter(leader.id())
         && leader.log().term_at(leader.configuration_index()).is_none_or(|term| term < leader.current_term())
@@ -183,7 +183,7 @@ impl Analysis<'_> {
         })
     }
 
-    /// Whether a vote for a server's present term has just reached it. A leader keeps no record of such votes.
+    /// Whether a vote for a server's present term has just reached it. A leader does not record such votes.
     pub(super) fn has_just_received_vote(self, node: &Node<Switchable>, voter: NodeId) -> bool {
         self.recent(BRIEFLY).any(|event| {
             let EventKind::Deliver { payload, .. } = &event.kind else { return false };

@@ -19,7 +19,7 @@ pub(crate) struct LogEnds {
     pub(crate) comparisons: Vec<Option<Comparison>>,
 }
 
-/// A voter's last entry, that of a candidate, and the voter's answer.
+/// A voter's last entry, a candidate's last entry, and the voter's answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Comparison {
     pub(crate) candidate: NodeId,

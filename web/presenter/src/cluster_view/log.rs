@@ -136,7 +136,7 @@ impl LogRow {
         EntryView { label: cell.label.clone(), ..EntryView::new(cell.term, mark) }
     }
 
-    /// Returns the label that is drawn at this index. That of a no-op is empty.
+    /// Returns the label that is drawn at this index. A no-op has an empty label.
     pub fn label_at(&self, index: u64) -> Option<&str> {
         let cell = &self.cells[self.cells.binary_search_by_key(&index, |cell| cell.index).ok()?];
         let label = if cell.is_noop { "" } else { &*cell.label };

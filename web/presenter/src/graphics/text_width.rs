@@ -1,5 +1,5 @@
 //! Estimates how wide a text is, for layouts that are computed without a browser. Widths are in multiples of the font's
-//! size, and are those of bold letters, so that they are seldom too small.
+//! size, and assume bold letters, so that they are seldom too small.
 
 use unicode_width::UnicodeWidthChar;
 
@@ -62,7 +62,7 @@ fn letter_width(letter: char) -> f64 {
     }
 }
 
-/// Whether a letter or a sign fills a square, as those of Chinese do.
+/// Whether a letter or a sign fills a square, as Chinese characters do.
 pub fn is_wide(letter: char) -> bool {
     letter.width().is_some_and(|columns| columns > 1)
 }

@@ -80,8 +80,8 @@ impl ImportantEvents {
     }
 
     /// Returns the changes of a node: first those of its log, its commit index and its knowledge of other nodes, then
-    /// its votes, then its role changes. Each group begins with the latest. Heartbeats are no changes, and displace
-    /// none.
+    /// its votes, then its role changes. Each group begins with the latest. Heartbeats do not count, and never push
+    /// out a change.
     pub fn changes(&self, node: NodeId) -> impl Iterator<Item = &Event> {
         self.changes.iter().rev().filter(move |event| event.node == Some(node)).chain(self.elections(node))
     }
@@ -130,7 +130,7 @@ impl ImportantEvents {
     }
 }
 
-/// Returns whether this is one of the most important events. An election timeout is none: it is followed by a role
+/// Returns whether this is one of the most important events. An election timeout is not: it is followed by a role
 /// change, or by nothing. The latter happens again and again on a node that is isolated or removed.
 pub fn is_milestone(kind: &EventKind) -> bool {
     match kind {

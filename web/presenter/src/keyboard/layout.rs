@@ -1,6 +1,6 @@
 //! Keyboard shortcuts on keyboards that do not write the Latin script.
 
-/// The first character after those of the Latin script, with or without accents.
+/// The first character after the Latin letters, with or without accents.
 const OTHER_SCRIPTS: char = '\u{250}';
 
 /// Returns the character that a key stands for in shortcuts. That is the key's own character if it is Latin. Otherwise,

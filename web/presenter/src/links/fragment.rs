@@ -8,7 +8,7 @@
 //! `s` is the scenario ([`mini_raft_core::scenario::link`]) or the name of one in the library, and `t` is the moment in
 //! microseconds. `view` names the view, and `projector` adapts the page to a projector. Two parts are for an embedded
 //! page: `embed` has the visible panels, and `play` starts the playback at once. With `demo=90` or `app=90`, the
-//! scenario is that of Play, and lacks the first 90 requests of its client, which the page knows.
+//! scenario is Play's, and lacks the first 90 requests of its client, which the page knows.
 
 use mini_raft_core::scenario::limits;
 use mini_raft_core::text::steers;
@@ -418,7 +418,7 @@ mod tests {
     }
 
     #[test]
-    fn the_language_is_no_part_of_what_a_link_opens() {
+    fn the_language_is_not_part_of_what_a_link_opens() {
         for rest in ["", "#lesson=3.2", "#s=default&projector"] {
             for tag in [None, Some("zh-Hans")] {
                 assert_eq!(

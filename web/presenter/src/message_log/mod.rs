@@ -74,7 +74,7 @@ impl MessageLog {
         self.times.iter().map(|time| Micros(time.at_us))
     }
 
-    /// Returns the moment of a line; for a line without an event, that of the last one before it.
+    /// Returns the moment of a line; for a line without an event, the moment of the last event before it.
     pub fn moment(&self, line: u64) -> Micros {
         self.position(line).map_or(Micros::ZERO, |position| Micros(self.times[position].at_us))
     }

@@ -232,7 +232,7 @@ impl Builder {
         }
         let request = sent.reply_to.map(|request| history.messages[request].message);
         let term_of_request = request.and_then(|request| request.term());
-        // A reply without a term has that of its request, or else that of its sender.
+        // A reply without a term gets its request's term, or else its sender's.
         let term = sent
             .message
             .term()

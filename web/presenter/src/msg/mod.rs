@@ -63,7 +63,7 @@ pub enum Msg {
     Live(LiveMsg),
     /// Opens a message log, or moves in it.
     MessageLog(MessageLogMsg),
-    /// Performs the menu item with this letter. The menu is that of the node with the focus, or else that of the
+    /// Performs the menu item with this letter. The menu belongs to the node with the focus, or else to the
     /// selected message or node.
     MenuKey {
         /// The letter, in upper case.
@@ -86,7 +86,7 @@ pub enum Msg {
     RefuseFile {
         /// The file's name.
         name: String,
-        /// The cause, and how to mend it.
+        /// The cause, and how to fix it.
         cause: String,
     },
     /// Plays this scenario in the laboratory, or in Play if it is a run by hand.

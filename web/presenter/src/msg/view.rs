@@ -32,7 +32,7 @@ impl Default for DiagramWindow {
 /// The filter of the list of events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct EventFilter {
-    /// Lists only events of this node. `None` lists those of all nodes.
+    /// Lists only events of this node. `None` lists the events of all nodes.
     pub node: Option<u32>,
     /// The subject of the listed events.
     pub about: EventsAbout,

@@ -128,7 +128,7 @@ impl RunBookmark {
         let scenario = Scenario::from_json(&self.scenario).ok()?;
         self.open(&scenario, session)?;
         session.chosen_view = self.view.unwrap_or(PageView::Laboratory);
-        // A task may have begun with other timers than those of its lesson.
+        // A task may have begun with timers that differ from its lesson's.
         session.player.restore_run(scenario, self.seed, &self.branches)?;
         session.propagate();
         let player = &mut session.player;

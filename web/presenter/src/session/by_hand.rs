@@ -28,7 +28,7 @@ const EQUAL_LOGS: &str = "1/1/1/1/1";
 /// Why a move was not made. It is put into words only when it is shown, because the language may change meanwhile.
 pub(super) enum Refused {
     Move(Refusal),
-    /// An action stands for no move, or for one that is too big for the task.
+    /// An action does not stand for a move, or stands for one that is too big for the task.
     Action(Phrase),
     /// The simulator's reason, in English.
     Command(String),
@@ -182,7 +182,7 @@ impl PageSession {
         });
     }
 
-    /// Adapts the menu of a server to a run by hand: removes the actions that are no moves, and puts the election, the
+    /// Adapts the menu of a server to a run by hand: removes the actions that are not moves, and puts the election, the
     /// timeout or heartbeat, and a client's retry first.
     pub(super) fn keep_moves(&self, menu: &mut MenuView) {
         let world = self.world();

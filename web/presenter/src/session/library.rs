@@ -32,7 +32,7 @@ impl Library {
         (self.scenarios.iter().chain(opened).collect(), self.position_of(run))
     }
 
-    /// Starts a scenario, or returns to the previous run. A recording cannot start anew, so it is rewound.
+    /// Starts a scenario, or returns to the previous run. A recording cannot start again, so it is rewound.
     pub(super) fn update(&self, msg: LibraryMsg, player: &mut Player) {
         match msg {
             LibraryMsg::Restart { .. } if player.run.is_recording() => player.seek(Micros::ZERO),

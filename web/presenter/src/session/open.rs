@@ -210,7 +210,7 @@ pub(super) fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
         // The list of moves shows where the run stands.
         return;
     }
-    // A shared run ends at the link's moment, which is no news to its reader.
+    // A shared run ends at the link's moment, which is not news to its reader.
     player.notices.dismiss();
     if !reached {
         player.notices.show(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR.get()));
@@ -219,7 +219,7 @@ pub(super) fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
     }
 }
 
-/// Returns whether a file is meant to be a lesson. A file that is not even JSON is none.
+/// Returns whether a file is meant to be a lesson. It must at least be JSON.
 fn is_lesson(text: &str) -> bool {
     let file = serde_json::from_str::<serde_json::Value>(text);
     file.is_ok_and(|file| ["cards", "prediction", "tasks"].iter().any(|field| file.get(field).is_some()))

@@ -71,7 +71,7 @@ impl PageSession {
         self.counterexamples.case_of(self.run())
     }
 
-    /// The name of the run in the page's language. That of a lesson's run or of a counterexample has no translation.
+    /// The name of the run in the page's language. For a lesson's run or a counterexample, it is not translated.
     pub fn run_name(&self) -> String {
         match self.course.lesson_of(self.run()) {
             Some(open) if is_translated() => open.title().to_owned(),

@@ -9,7 +9,7 @@ use crate::msg::{CourseMsg, LibraryMsg, PageView, Selection};
 use crate::t;
 
 impl PageSession {
-    /// Opens the first scenario of this view. `speed` is that of the laboratory's free play.
+    /// Opens the first scenario of this view. `speed` is for the laboratory's free play.
     pub fn in_view(view: PageView, speed: f64) -> PageSession {
         let mut session = PageSession { chosen_view: view, ..PageSession::new(speed) };
         if view != PageView::Laboratory {

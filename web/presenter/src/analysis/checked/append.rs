@@ -25,11 +25,11 @@ pub enum AppendCheck {
 /// What a message does to a log. Each range is a first and a last index.
 #[derive(Clone, Copy, Debug)]
 pub struct LogChange {
-    /// The first entry of the follower that conflicts, and that of the leader.
+    /// The follower's first conflicting entry, and the leader's entry at the same index.
     pub conflict: Option<(EntryId, EntryId)>,
     pub removed: Option<(Index, Index)>,
     pub added: Option<(Index, Index)>,
-    /// The entries after those of the message that stay.
+    /// The entries that the follower keeps after the last one in the message.
     pub kept: Option<(Index, Index)>,
 }
 

@@ -19,7 +19,7 @@ pub enum CommitCheck {
         copies: KnownCopies,
         was: Standing,
     },
-    /// The last open entry that is on a majority, or else the first open one. `term` is that of the leader.
+    /// The last open entry that is on a majority, or else the first open one. `term` is the leader's term.
     OwnTerm {
         copies: Option<KnownCopies>,
         term: Term,

@@ -44,7 +44,7 @@ pub enum Check {
     Request(RequestCheck),
 }
 
-/// The term of a message, and that of its receiver.
+/// The terms of a message and of its receiver.
 #[derive(Clone, Copy, Debug)]
 pub struct Terms {
     pub theirs: Term,

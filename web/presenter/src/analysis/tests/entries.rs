@@ -111,7 +111,7 @@ pub(super) fn replica(witness: &Witness, node: NodeId, id: EntryId, replica: Rep
 }
 
 pub(super) fn risk(witness: &Witness, id: EntryId, risk: &Risk) -> bool {
-    // Whether a server without the entry is elected by those of these voters whose logs are not ahead of its own.
+    // Whether a server without the entry is elected by the voters whose logs are not ahead of its own.
     let wins = |node: NodeId, voters: &[NodeId]| {
         let last = witness.server(node).last;
         let grants = |voter| {

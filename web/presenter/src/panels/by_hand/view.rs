@@ -142,7 +142,7 @@ fn describe_result(view: &mut ByHandView, ended: &Ended) {
     }
 }
 
-/// Adds a column for the leader's free place, and keeps only the notes on the present copy and on a broken promise.
+/// Adds a column for the leader's free place, and keeps only the notes on the present copy and on a broken guarantee.
 pub(crate) fn adapt_logs(logs: &mut LogView, run: &ActiveRun) {
     let (_, last_built) = &mut logs.built;
     if *last_built == logs.last {

@@ -195,7 +195,7 @@ impl Narrator {
 
     /// Returns the next statement while the run plays, and the number of the first event that is still news after it.
     ///
-    /// News that is no routine comes first, then a state that was not shown yet, then routine news, then the main
+    /// News that is not routine comes first, then a state that was not shown yet, then routine news, then the main
     /// state. A deadlock takes the place of all other states, and ends the news so far.
     fn next(&self, session: &PageSession, states: &[State]) -> (Statement, u64) {
         let world = session.world();

@@ -51,7 +51,7 @@ pub struct ViolationView {
 }
 
 impl ChecksView {
-    /// Returns the result in plain words. It names the broken promise that is easiest to see.
+    /// Returns the result in plain words. It names the broken guarantee that is easiest to see.
     pub fn verdict(&self) -> &'static str {
         let is_broken = |property| self.properties.contains(&(property, Some(false)));
         match VERDICTS.into_iter().find(|(property, _)| is_broken(*property)) {

@@ -174,7 +174,7 @@ fn side(name: &str, world: &World, checks: &Checks) -> SideView {
             || "no leader".to_owned(),
             |leader| format!("{} leads term {}", leader.id(), leader.current_term()),
         ),
-        broken: checks.broken().iter().map(|law| format!(" ✗ {}", text::property(law))).collect(),
+        broken: checks.broken().iter().map(|name| format!(" ✗ {}", text::property(name))).collect(),
     }
 }
 

@@ -152,7 +152,7 @@ fn jump_to(event: Option<&Event>, fallback: Micros) -> Msg {
 /// Returns the card about the vote, acknowledgement or answer that the rule would have prevented.
 fn promise_card(rules: &[Rule], why: &Explanation) -> ExplanationCardView {
     let parted_at = why.parted_at();
-    // What a rule for clients protects is an answer, not a vote or an acknowledgement.
+    // A rule for clients protects an answer, not a vote or an acknowledgement.
     let is_for_clients = rules.iter().all(|rule| rule.breaks() == Breaks::Client);
     let made =
         why.promise.as_ref().filter(|made| !is_for_clients || matches!(made.kind, EventKind::Return { .. }));

@@ -26,7 +26,7 @@ pub struct Overview {
     /// Running leaders. There can be two while a deposed leader has not heard of the new term.
     pub leaders: usize,
     pub followers: usize,
-    /// Running nodes without a vote: learners, nodes that are no members, and those that have lost their disks.
+    /// Running nodes without a vote: learners, nodes that are not members, and those that have lost their disks.
     pub without_vote: usize,
     /// Running candidates and pre-candidates.
     pub candidates: usize,

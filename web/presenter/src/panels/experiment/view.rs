@@ -62,11 +62,11 @@ pub fn experiment_view(session: &PageSession) -> Option<ExperimentView> {
     let acted_at = session.run().last_action_at();
     let news = results.done().iter().filter(|(_, at)| acted_at.is_none_or(|acted_at| acted_at < *at));
     // The answer to a write follows its commit, and must not hide what that has shown.
-    // So this takes the latest result, but that of `Write` only if there is no other.
+    // So this takes the latest result, but the result of `Write` only if there is no other.
     let latest = news.max_by_key(|(experiment, _)| *experiment != Experiment::Write);
     let success = latest.map(|(experiment, _)| success(*experiment));
     let is_untouched = acted_at.is_none();
-    // The first entry is that of the first leader.
+    // The first entry is the first leader's no-op.
     let are_logs_empty =
         is_untouched && world.machines().iter().all(|machine| machine.disk().log().last().index.0 <= 1);
     Some(ExperimentView { done, next, success, step, is_untouched, are_logs_empty })

@@ -1,7 +1,7 @@
 //! Finds the questions, terms and lessons that fit what somebody types.
 //!
-//! **A result fits if it has most of what the query tells.** The fewer results have a word, the more it tells, so a word
-//! that we have nowhere tells most. In "etcd leader metrics", "etcd" tells next to nothing, "leader" a little and
+//! **A result fits if it has most of the query's weight.** The fewer results have a word, the more it weighs, so a word
+//! that we have nowhere weighs most. In "etcd leader metrics", "etcd" weighs next to nothing, "leader" a little and
 //! "metrics" much: nothing fits, and the questions about leaders are only the nearest.
 //!
 //! A pasted log line is mostly ids, times and field names. So a question also fits if the query quotes one of its
@@ -13,7 +13,7 @@ pub use super::index::Hit;
 use super::index::{Document, Index};
 use super::words::{Word, asks_for_definition, wording, words};
 
-/// A result fits if it has this share of what the query tells.
+/// A result fits if it has this share of the query's weight.
 const FIT_SHARE_MIN: f64 = 0.59;
 /// With a smaller share, a result is not even near.
 const NEAR_SHARE_MIN: f64 = 0.2;
@@ -21,7 +21,7 @@ const NEAREST_MAX: usize = 3;
 /// A result is left out if its score is lower than this, compared with the best one.
 const RELATIVE_SCORE_MIN: f64 = 0.7;
 
-/// What a word such as "cluster" or "work" tells. A word that we have nowhere tells 1.
+/// What a word such as "cluster" or "work" weighs. A word that we have nowhere weighs 1.
 const GENERAL_WEIGHT: f64 = 0.12;
 /// What other words usually tell.
 const USUAL_WEIGHT: f64 = 0.5;
@@ -58,7 +58,7 @@ pub struct Search {
 struct Typed {
     /// The stems that it may stand for.
     stems: Vec<String>,
-    /// How much it tells.
+    /// How much it weighs.
     weight: f64,
     /// How surely each document is about it.
     strengths: Vec<f64>,
@@ -67,7 +67,7 @@ struct Typed {
 /// How well a document answers the query.
 struct Rating<'a> {
     hit: &'a Hit,
-    /// Its share of what the query tells.
+    /// Its share of the query's weight.
     share: f64,
     /// What decides the order.
     score: f64,
@@ -156,7 +156,7 @@ impl Search {
         typed
     }
 
-    /// Finds out which documents have a word, and so how much it tells. `neighbourhood` is the word between its
+    /// Finds out which documents have a word, and so how much it weighs. `neighbourhood` is the word between its
     /// neighbours.
     fn weigh(&self, word: &Word, readings: &[(Word, f64)], neighbourhood: &[Word]) -> Typed {
         // Beside another character, one counts fully only in a document that has them both.

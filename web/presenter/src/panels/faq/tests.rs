@@ -189,7 +189,7 @@ fn a_result_that_lacks_the_telling_word_is_only_near() {
 }
 
 #[test]
-fn an_unfinished_word_is_no_miss() {
+fn an_unfinished_word_is_not_a_miss() {
     let search = Search::default();
     for Entry { ask, .. } in entries() {
         for (end, _) in ask.char_indices() {

@@ -1,4 +1,4 @@
-//! The view model of the inspector: the fields of the selected item, in groups like those of Figure 2, and the reasons
+//! The view model of the inspector: the fields of the selected item, grouped as in Figure 2, and the reasons
 //! for its state.
 //!
 //! Only what `for_lesson` keeps is translated. The rest stands only in the laboratory's sidebar, which is English.

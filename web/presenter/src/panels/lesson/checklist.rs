@@ -52,7 +52,7 @@ impl TaskState {
     }
 }
 
-/// Returns the parts of the current task. What it forbids is listed only once it has happened.
+/// Returns the parts of the current task. A forbidden event is listed only once it has happened.
 ///
 /// A row of the list is one requirement, or several: the lesson joins a requirement to the one before it by giving it
 /// `None` as its name.

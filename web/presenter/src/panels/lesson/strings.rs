@@ -91,7 +91,7 @@ pub(super) fn right_answer(names: &[&str]) -> String {
     }
 }
 
-/// Repeats an answer that is none of today's choices. It was stored in English.
+/// Repeats an answer that is not among today's choices. It was stored in English.
 pub(super) fn earlier_verdict(answer: &str, is_right: bool) -> String {
     let answer = in_english(|| within_a_sentence(answer));
     if is_right {

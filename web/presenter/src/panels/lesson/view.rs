@@ -26,7 +26,7 @@ pub struct LessonView {
     /// The position in the course and in the lesson, in words.
     pub step_label: String,
     pub title: String,
-    /// Whether the page shows another run than that of the lesson.
+    /// Whether the page shows a run other than the lesson's.
     pub shows_other_run: bool,
     /// The segments of the progress bar.
     pub steps: Vec<StepView>,
@@ -128,7 +128,7 @@ pub struct QuestionView {
 pub struct AnswerView {
     /// Whether the student was right; `None` if the student has skipped the question.
     pub is_right: Option<bool>,
-    /// That in words. They repeat an answer that is none of today's choices.
+    /// That in words. They repeat an answer that is not among today's choices.
     pub verdict: String,
     /// The right answer in words. Empty if only the list of choices can show it.
     pub right: String,
@@ -187,9 +187,9 @@ impl ChoiceSign {
 /// Logs that belong to a question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QuestionFigure {
-    /// Those of a server that decides, and of the sender of a message.
+    /// The logs of a server that decides, and of the sender of a message.
     Case,
-    /// Those among which the student chooses.
+    /// The logs among which the student chooses.
     Logs,
 }
 

@@ -37,7 +37,7 @@ pub struct LogNote {
     pub is_bad: bool,
     /// Whether it says what will happen, and so may give the answer to a question away.
     pub is_spoiler: bool,
-    /// The index of the log's own entry that is part of a broken promise.
+    /// The index of the log's own entry that is part of a broken guarantee.
     pub wrong: Option<u64>,
     /// The index of the entry that counts in an election, while the page shows the voting rule.
     pub decisive: Option<u64>,
@@ -132,7 +132,7 @@ pub fn log_notes(analysis: Analysis, first: u64) -> Vec<LogNote> {
         note.wrong = news.iter().flatten().find_map(|any| wrong_index(machine, any, own.as_ref()));
         notes.push(note);
     }
-    // Beside a broken promise, ordinary repairs would only distract.
+    // Beside a broken guarantee, ordinary repairs would only distract.
     if notes.iter().any(|note| note.wrong.is_some()) {
         for note in notes.iter_mut().filter(|note| note.wrong.is_none()) {
             *note = LogNote { sentence: std::mem::take(&mut note.sentence), ..LogNote::default() };
@@ -141,8 +141,8 @@ pub fn log_notes(analysis: Analysis, first: u64) -> Vec<LogNote> {
     notes
 }
 
-/// If `news` of any log reports a broken promise that involves this machine, returns the index to mark in its log. `own`
-/// is the machine's own news.
+/// If `news` of any log reports a broken guarantee that involves this machine, returns the index to mark in its log.
+/// `own` is the machine's own news.
 ///
 /// A missing entry is marked at the server that lacks it, and at the first that applied it. A mismatched entry is
 /// marked at every server that has it.

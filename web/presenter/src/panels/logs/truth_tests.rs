@@ -189,7 +189,7 @@ fn an_entry_that_the_leader_has_compacted_is_not_drawn_as_its_own() {
 }
 
 #[test]
-fn a_broken_promise_marks_both_entries_and_no_repair() {
+fn a_broken_guarantee_marks_both_entries_and_no_repair() {
     let notes = notes_at_answer(15);
     assert_eq!(notes.iter().map(|note| note.wrong).collect::<Vec<_>>(), [Some(2), None, None, None, Some(2)]);
     assert_eq!(remark(&notes, &[]), "node-4 lacks the entry that node-0 committed.");

@@ -24,7 +24,7 @@ pub struct Thumbnail {
     pub links: String,
     /// Nodes that run.
     pub nodes: String,
-    /// Those of them that something is done to.
+    /// The ones that a step acts on.
     pub marked: String,
     /// Nodes that are down or stand still.
     pub down: String,

@@ -1,7 +1,7 @@
 //! What a screen reader announces: the news of the run, and then what is new on the card, as one plain text.
 //!
 //! A screen reader reads the changes of several live regions, or of several elements in one, in an order of its own. So
-//! the cards are no live regions, and the page has one for this text.
+//! the cards are not live regions, and the page has one for this text.
 
 mod cards;
 pub(crate) mod news;

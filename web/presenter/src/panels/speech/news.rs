@@ -11,7 +11,7 @@ use crate::text::labels::full_stop;
 use crate::text::{self, statement};
 use crate::tr;
 
-/// Maximum number of sentences. Older ones are dropped, except for answers and broken promises.
+/// Maximum number of sentences. Older ones are dropped, except for answers and broken guarantees.
 const SENTENCES_MAX: usize = 5;
 
 /// Words the announcements that are still true, each once.

@@ -33,7 +33,7 @@ pub struct ClientView {
     pub server: Option<NodeId>,
     /// Its request and what has become of it, while that is open or has just ended.
     pub lines: Vec<(String, Tone)>,
-    /// Whether its answer breaks a promise.
+    /// Whether its answer breaks a guarantee.
     pub is_wrong: bool,
     /// The same words for the note, if its corner has no room for them.
     pub report: Option<Report>,

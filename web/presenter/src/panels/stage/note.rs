@@ -28,7 +28,7 @@ pub enum Rank {
     Leader,
     /// The user or a lesson points at it.
     Named,
-    /// It is one side of a broken promise.
+    /// It is one side of a broken guarantee.
     Wrong,
     /// It says what the picture of a reason shows.
     Reason,

@@ -11,8 +11,8 @@ use crate::panels::by_hand::view::is_about_votes;
 use crate::session::PageSession;
 use crate::text::{self, vote};
 
-/// Returns the one reason that the page draws: that of a lesson's page or of a common question, or else the voting rule
-/// during an election by hand.
+/// Returns the one reason that the page draws: the one for a lesson's page or a common question, or else the voting
+/// rule during an election by hand.
 pub(crate) fn shown_reason(session: &PageSession) -> Option<Reason> {
     let run = session.run();
     let chosen = match session.course.lesson_of(run) {
@@ -64,7 +64,7 @@ pub(crate) fn reason_sentences(session: &PageSession) -> Vec<String> {
     }
 }
 
-/// The note has more important things to say if the rule decides nothing, or if a server has broken a promise.
+/// The note has more important things to say if the rule decides nothing, or if a server has broken a guarantee.
 fn voting_rule_sentences(session: &PageSession) -> Vec<String> {
     let analysis = session.analysis();
     let world = analysis.world;

@@ -119,7 +119,7 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
 }
 
 fn yields_to_card(session: &PageSession) -> bool {
-    // Whoever selects a server wants to read about it.
+    // A user who selects a server wants to read about it.
     if matches!(session.selection.current(), Selection::Node(_)) {
         return false;
     }

@@ -39,7 +39,7 @@ pub struct Face {
     pub report: Option<Report>,
     /// Whether it leads a term that a later leader has ended.
     pub is_deposed: bool,
-    /// Whether it is one side of a broken promise.
+    /// Whether it is one side of a broken guarantee.
     pub is_wrong: bool,
 }
 

@@ -67,7 +67,7 @@ fn a_repeated_request_is_skipped_unless_that_rule_is_left_out() {
 }
 
 #[test]
-fn two_crowns_are_no_conflict_unless_a_minority_may_commit() {
+fn two_crowns_do_not_conflict_unless_a_minority_may_commit() {
     let steps = r#"{"at_ms": 301, "do": "partition", "groups": [["node-0"], ["node-1", "node-2"]]},
         {"at_ms": 900, "do": "set", "client": "guest", "key": "city", "value": "Rome"}"#;
     assert_says(
@@ -90,7 +90,7 @@ fn two_crowns_are_no_conflict_unless_a_minority_may_commit() {
 }
 
 #[test]
-fn a_broken_promise_stays_marked() {
+fn a_broken_guarantee_stays_marked() {
     let cut = r#"{"at_ms": 301, "do": "partition", "groups": [["node-0"], ["node-1", "node-2"]]}"#;
     let repeat = r#"{"at_ms": 500, "do": "append", "client": "you", "key": "city", "value": "!"},
         {"at_ms": 501, "do": "drop", "kind": "client-reply"}"#;

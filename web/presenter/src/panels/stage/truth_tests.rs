@@ -132,7 +132,7 @@ fn has_arrived(run: &RandomRun, id: NodeId, tally: &Tally, voter: NodeId, answer
 
 fn judge_scene(run: &RandomRun, data: &Data, verdicts: &mut Verdicts) {
     let (scene, witness) = (scene(&run.session, Parts::ALL), &run.witness);
-    assert!(!scene.faces.iter().any(|face| face.is_wrong), "these runs break no promise");
+    assert!(!scene.faces.iter().any(|face| face.is_wrong), "these runs do not break a guarantee");
     for group in
         scene.groups.iter().filter(|group| matches!(group.kind, GroupKind::Side | GroupKind::Minority))
     {

@@ -1,4 +1,4 @@
-//! The view models of the selected message and of the links. Those of the nodes and their menus are in `cluster_view`,
+//! The view models of the selected message and of the links. The nodes and their menus are in `cluster_view`,
 //! because the keys and other panels need them, too.
 
 use crate::cluster_view::menu::{MenuItem, message_items};

@@ -130,7 +130,7 @@ pub fn stacks(links: &[WaitingLink], geometry: &Geometry, taken: &[Rectangle]) -
             if form == Form::EndsAndWord && placed[position].form != Form::Ends {
                 continue;
             }
-            // A stack is no obstacle to itself.
+            // A stack is not an obstacle to itself.
             taken[first_stack + position] = Rectangle::default();
             let (larger, covered) = Stack::new(link, geometry, form).placed(geometry, &taken);
             if covered == 0.0 {
@@ -212,7 +212,7 @@ impl Stack {
         let lane = self.link.lane;
         let (_, button) = self.menu;
         let height = button.height;
-        // Far from its link, a message could be taken for that of another, unless it names its ends.
+        // Far from its link, a message could seem to be on another link, unless it names its ends.
         let names_ends = matches!(self.form, Form::Ends | Form::EndsAndWord);
         let asides = if names_ends { &ASIDE[..] } else { &ASIDE[..NEAR_ASIDES] };
         // Links cross, so the stack is clearest with its arrow on its link. Its centre is the second choice.

@@ -22,7 +22,7 @@ pub enum Change {
     RemoveLast,
     /// Crashes or restarts the server.
     ToggleDown,
-    /// Gives an entry the next term. After the highest, it gets that of the entry before it.
+    /// Gives an entry the next term. After the highest, it gets the term of the entry before it.
     Raise {
         /// The position of the entry, from 0.
         column: usize,

@@ -102,7 +102,7 @@ pub struct CandidateView {
     pub votes: String,
 }
 
-/// With what a run begins.
+/// How a run begins.
 #[derive(Clone, Copy, Debug)]
 pub enum Start {
     /// With the typed logs.

@@ -89,7 +89,7 @@ fn of_lost_majority(world: &World) -> NoticeView {
     if world.network().links().any(|(_, _, link)| link.cut) {
         msgs.push(ClusterMsg::HealAll);
     }
-    // Healing does not mend a link that loses every message.
+    // Healing does not fix a link that loses every message.
     if msgs.is_empty() || world.network().links().any(|(_, _, link)| link.loss >= 1.0) {
         return notice;
     }

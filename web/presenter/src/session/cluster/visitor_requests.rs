@@ -44,7 +44,7 @@ pub(super) fn end_of_race(run: &ActiveRun) -> Option<Micros> {
     let (least, most) = world.network().default_setup().latency;
     let requests =
         world.flights().filter(|flight| matches!(&flight.from, Endpoint::Client(id) if is_you(id)));
-    // Whoever delays a message by hand wants it to be overtaken.
+    // A user who delays a message by hand wants it to be overtaken.
     let last_arrival = requests.map(|flight| flight.arrives_at.min(flight.sent_at + most)).max()?;
     let mut at = last_arrival - least + RACE_MARGIN;
     // After a jump back in time, the new request must come before what the user did next in the old future.
@@ -102,7 +102,7 @@ fn with_request_asked_once(timeline: &Timeline, name: &str) -> Option<Timeline> 
         earlier.undo(&mut events);
         actions.push(action);
     }
-    // A request that came with a link is no action of the visitor.
+    // A request that came with a link is not one of the visitor's actions.
     let request = actions.last_mut().filter(|action| action.place == position)?;
     let [Command::Request { once, .. }] = &mut request.commands[..] else { return None };
     *once = true;

@@ -263,7 +263,7 @@ impl Course {
         }
     }
 
-    /// Begins the current task anew with these settings. Returns false if there is no task that allows them.
+    /// Begins the current task again with these settings. Returns false if there is no task that allows them.
     pub(super) fn begin_task_with(&mut self, setup: &Setup, player: &mut Player) -> bool {
         let has_begun =
             self.lesson_of_mut(&player.run).is_some_and(|open| open.begin_task_with(setup, player));
@@ -477,7 +477,7 @@ impl Course {
         }
     }
 
-    /// Takes over progress that was merged with that of another tab or a file. The open lesson gets its part of it, or
+    /// Takes over progress that was merged with another tab's or a file's. The open lesson gets its part of it, or
     /// is closed if that puts the student at another step.
     fn replace_progress(&mut self, progress: Progress) {
         self.syllabus.progress = progress;

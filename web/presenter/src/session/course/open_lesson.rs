@@ -194,7 +194,7 @@ impl OpenLesson {
         self.attempt.state.hints = hints;
     }
 
-    /// Begins the current task anew with these settings. Returns false if the task does not allow them.
+    /// Begins the current task again with these settings. Returns false if the task does not allow them.
     pub(super) fn begin_task_with(&mut self, setup: &Setup, player: &mut Player) -> bool {
         let Some(run) = self.attempt.begin_task_with(setup) else { return false };
         self.show_run(run, player);
@@ -291,7 +291,7 @@ impl OpenLesson {
         Some(())
     }
 
-    /// Begins the run anew, at the moment at which the student needs it for the current page.
+    /// Begins the run again, at the moment at which the student needs it for the current page.
     pub(super) fn begin_run(&mut self, player: &mut Player) {
         let run = self.attempt.begin_run();
         self.show_run(run, player);

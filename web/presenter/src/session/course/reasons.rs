@@ -66,7 +66,7 @@ fn reason(question: &Question, world: &World, mark: Mark, is_right: bool) -> Str
     }
 }
 
-/// Says how many votes a server would get, and why they are too few. A ballot without votes is that of a server that
+/// Says how many votes a server would get, and why they are too few. A ballot without votes means that the server
 /// cannot stand for election.
 fn of_ballot(ballot: &Ballot) -> String {
     if ballot.votes.is_empty() {

@@ -1,5 +1,5 @@
 //! Reads the answers that earlier releases have stored, which are only English words. These words are a file format, so
-//! they stay as they are when those of the page change.
+//! they stay as they are when the page's words change.
 
 use mini_raft_core::lesson::{Mark, Question};
 use mini_raft_core::raft::{EntryId, Index, Term};
@@ -12,7 +12,7 @@ const SEPARATOR: &str = ", ";
 /// The choices that have other words today: their released words, and their position.
 const REWORDED: [(&str, usize); 1] = [("No, its requests keep their timers from ending.", 1)];
 
-/// Returns the answer that these words give to this question. `None` if they are no answer to it.
+/// Returns the answer that these words give to this question. `None` if they do not answer it.
 pub(in crate::session) fn read(said: &str, question: &Question) -> Option<Vec<AnswerPart>> {
     let choices: Vec<String> = match question {
         Question::Number { .. } => return Some(vec![AnswerPart::Number(said.parse().ok()?)]),

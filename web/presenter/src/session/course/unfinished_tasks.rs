@@ -14,7 +14,7 @@ pub(super) struct UnfinishedTasks(BTreeMap<usize, SavedRun>);
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct SavedRun {
-    /// The scenario, as JSON. The student may have begun the task with other timers than those of the lesson.
+    /// The scenario, as JSON. The student may have begun the task with timers that differ from the lesson's.
     scenario: String,
     seed: u64,
     branches: String,

@@ -138,7 +138,7 @@ impl LiveCluster {
         Ok(())
     }
 
-    /// Stops watching if the new run is not that of the cluster.
+    /// Stops watching if the new run does not come from the cluster.
     pub(super) fn on_new_run(&mut self, run: &ActiveRun) {
         if self.feed.as_ref().is_some_and(|feed| feed.run_id != Some(run.id())) {
             self.feed = None;

@@ -252,7 +252,7 @@ fn to_leader(what: &str) -> String {
     format!("v1/{what}?forward=true")
 }
 
-/// Returns the explanation in an error response, or the whole response if it is not that of a node.
+/// Returns the explanation in an error response, or the whole response if it does not come from a node.
 fn detail_of(problem: &str) -> String {
     field_of(problem, "detail").unwrap_or_else(|| problem.to_owned())
 }

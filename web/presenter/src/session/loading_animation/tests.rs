@@ -1,5 +1,5 @@
 //! Records the beginning of Play as an animated SVG, and tests that the page has that animation. `make golden` writes
-//! it anew.
+//! it again.
 //!
 //! The SVG has the classes of the stage, and the box of the still ring in `index.html`, which runs through the centres
 //! of the servers. Places are percentages of that box, and `1em` is the radius of a server, so it fits every window.

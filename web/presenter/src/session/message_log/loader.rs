@@ -54,7 +54,7 @@ enum Stage {
 struct Reading {
     file: LogFile,
     audit: Audit,
-    /// The first byte of each line that was read, and then that of the next one.
+    /// The first byte of each line that was read, and then of the next line.
     line_starts: Vec<usize>,
 }
 

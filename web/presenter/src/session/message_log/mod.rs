@@ -35,7 +35,7 @@ impl PageSession {
         Some(self.message_log()?.proof(self.finding()?))
     }
 
-    /// The line of the message log that the page shows: that of the selection, or else that of the present moment.
+    /// The line of the message log that the page shows: the selection's line, or else the present moment's.
     pub fn shown_line(&self) -> Option<u64> {
         let log = self.message_log()?;
         let now = self.run().now();

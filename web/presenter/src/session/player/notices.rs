@@ -166,7 +166,7 @@ pub struct NoticeView {
     /// The title. It is empty if there is no notice.
     pub title: String,
     pub lines: Vec<String>,
-    /// Those of the title and the lines that are English in every language.
+    /// The texts among the title and the lines that are English in every language.
     pub english: Vec<String>,
     /// The actions that the user can take.
     pub offers: Vec<Offer>,

@@ -200,7 +200,7 @@ impl EventHistory {
         }
     }
 
-    /// Returns the number after that of the last known event.
+    /// Returns the number of the last known event, plus one.
     fn end(&self) -> u64 {
         self.future.back().or(self.past.back()).map_or(self.count, |event| event.seq + 1)
     }

@@ -246,7 +246,7 @@ impl ActiveRun {
         self.history.summary().results.after(self.event_count())
     }
 
-    /// The time of the last step that is no request of the scripted client. A link has its sender's actions as steps.
+    /// The time of the last step that is not a scripted client's request. A link has its sender's actions as steps.
     pub(crate) fn last_action_at(&self) -> Option<Micros> {
         let mut steps = self.present().journal().iter();
         steps.rfind(|(_, command)| !super::play_scenario::is_scripted(command)).map(|(at, _)| *at)

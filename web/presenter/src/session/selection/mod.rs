@@ -128,7 +128,7 @@ impl SelectionState {
     /// Jumps to the next or the previous event that changes the course of the run, and describes it.
     pub(super) fn step_to_turning_point(&mut self, direction: Direction, player: &mut Player) {
         let Some(event) = self.step_to(direction, player, is_turning_point) else {
-            // This is no fault of the user, so it is not shown as a refusal.
+            // The user has done nothing wrong, so this is not shown as a refusal.
             player.notices.clear_refusal();
             let title = text::moments::nothing_happens(direction);
             player.notices.show_until_play(NoticeView::short(Tone::Plain, title));

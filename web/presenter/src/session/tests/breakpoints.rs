@@ -33,7 +33,7 @@ fn the_run_continues_from_one_breakpoint_to_the_next() {
     let mut session = stopped(&[on(BreakCondition::Receives("append-entries"), Some(2))]);
     let first = session.past().events.len();
     session.update(PlaybackMsg::Play);
-    assert!(session.notice().title.is_empty(), "it is no news any more");
+    assert!(session.notice().title.is_empty(), "it is no longer news");
     play_until(&mut session, "the next", |session| !session.player.is_playing());
     assert!(session.past().events.len() > first);
     let message =

@@ -26,14 +26,14 @@ fn every_rule_breaks_at_the_next_event() {
         );
         assert!(!session.player.is_playing() && !session.counterexamples.is_broken(session.run()), "{rule}");
         assert!(session.run().present().checks().broken().is_empty(), "{rule}");
-        let breaks_a_law = case.why.broken.is_some();
+        let breaks_guarantee = case.why.broken.is_some();
         session.update(PlaybackMsg::StepForward);
         assert!(session.counterexamples.is_broken(session.run()), "{rule}");
-        assert_eq!(session.run().present().checks().broken().is_empty(), !breaks_a_law, "{rule}");
+        assert_eq!(session.run().present().checks().broken().is_empty(), !breaks_guarantee, "{rule}");
     }
 }
 
-/// The link to a counterexample opens the same run: that of a stored one is short.
+/// The link to a counterexample opens the same run. A stored one has a short link.
 #[test]
 fn a_counterexample_has_a_link() {
     let mut session = session();

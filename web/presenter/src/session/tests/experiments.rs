@@ -286,7 +286,7 @@ fn the_caption_introduces_app_and_gives_a_rule_only_after_the_visitor_has_tried(
 }
 
 #[test]
-fn a_snapshot_long_after_a_restart_is_no_recovery() {
+fn a_snapshot_long_after_a_restart_is_not_a_recovery() {
     let mut session = after(12.0);
     let follower = (session.world().leader().expect("there is one").0 + 1) % 5;
     act(&mut session, ClusterMsg::Crash(follower));

@@ -303,7 +303,7 @@ fn the_end_of_a_scenario_shows_a_notice() {
     assert_eq!((good.tone, good.title.as_str()), (Tone::Good, "The scenario ends at 1.000 s."));
     assert!(
         good.lines.len() == 1 && good.lines[0].starts_with("You can"),
-        "its own tests are no news: {good:?}"
+        "its own tests are not news: {good:?}"
     );
     let bad = at_end(r#""term":7"#, None);
     assert_eq!(bad.tone, Tone::Bad);
@@ -312,7 +312,7 @@ fn the_end_of_a_scenario_shows_a_notice() {
     assert_eq!((changed.tone, changed.title, changed.lines), (Tone::Plain, good.title, good.lines));
 }
 
-/// The exports end at the present moment. The trace has the same format as that of the command line.
+/// The exports end at the present moment. The trace has the same format as on the command line.
 #[test]
 fn what_happened_so_far_is_exported() {
     let mut session = session();

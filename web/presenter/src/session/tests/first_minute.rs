@@ -1,4 +1,4 @@
-//! The first minute of Play. Seconds are those of a visitor, counted in frames.
+//! The first minute of Play. Seconds are the visitor's real time, counted in frames.
 
 use mini_raft_core::scenario::link::to_link;
 use serde_json::json;
@@ -208,7 +208,7 @@ fn more_servers_are_not_called_five() {
 }
 
 #[test]
-fn the_title_does_not_make_a_scenario_that_of_play() {
+fn the_title_does_not_identify_the_play_scenario() {
     let play = play_scenario::new();
     let namesake = json!({ "version": 1, "name": play.name, "nodes": 5, "until_ms": 1000 }).to_string();
     let renamed = Scenario { name: "五台服务器".to_owned(), ..play };

@@ -25,7 +25,7 @@ fn playback_pauses_once_at_each_key_moment() {
     let mut session = opened();
     assert_eq!(stands(&mut session), (Micros::from_millis(400), "One leads".to_owned()));
     session.update(PlaybackMsg::Play);
-    assert_eq!(session.notice().title, "", "it is no news any more");
+    assert_eq!(session.notice().title, "", "it is no longer news");
     assert_eq!(stands(&mut session), (Micros::from_millis(900), "Another leads".to_owned()));
     session.update(PlaybackMsg::Seek { at_us: 0 });
     assert_eq!(session.notice().title, "", "it was said of another moment");

@@ -1,4 +1,4 @@
-//! What a lecture shows predicts what happens, and its counts and names are those of the run.
+//! What a lecture shows predicts what happens, and its counts and names match the run.
 
 use mini_raft_core::raft::Index;
 use mini_raft_course::authoring::LessonForm;

@@ -88,7 +88,7 @@ fn a_task_goes_on_after_other_pages_and_a_reload() {
 }
 
 #[test]
-fn a_task_begins_anew_after_start_over_and_after_its_solution_was_shown() {
+fn a_task_begins_again_after_start_over_and_after_its_solution_was_shown() {
     let new = work(&at_task(1, 0));
     let whole_lesson = vec![CourseMsg::GoTo(0), CourseMsg::GoTo(usize::MAX), CourseMsg::StartOver];
     for msgs in [vec![CourseMsg::StartOver], vec![CourseMsg::Show], whole_lesson] {
@@ -134,7 +134,7 @@ fn a_lost_task_says_so_although_it_was_solved_before() {
     assert_eq!(state(&session), "failed");
 }
 
-/// Seconds are those of a student, counted in frames.
+/// Seconds are the student's real time, counted in frames.
 #[test]
 fn a_task_plays_quickly_through_the_timeout_of_a_client_unless_the_student_sets_the_speed() {
     let seconds_beside_new_leader = |speed: Option<f64>| {

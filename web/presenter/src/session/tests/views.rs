@@ -113,7 +113,7 @@ fn a_bookmark_keeps_the_view_and_an_older_one_opens_the_laboratory() {
     assert_eq!(restored(bookmark), Laboratory);
 }
 
-/// The seconds are those of a viewer at the speed at which Play opens, whichever speed the laboratory has.
+/// The seconds are real time at the speed at which Play opens, whichever speed the laboratory has.
 #[test]
 fn the_play_scenario_soon_has_a_leader_and_keeps_changing_its_data_for_ten_minutes() {
     let mut session = PageSession::in_view(Play, 10.0);

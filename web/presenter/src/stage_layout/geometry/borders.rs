@@ -15,7 +15,7 @@ const STEPS_MAX: usize = 2_000;
 const TURN_MAX: f64 = 2.6;
 /// How many steps an outline may go beyond the stage. Those points are then moved onto its edge.
 const STEPS_BEYOND_STAGE: f64 = 2.0;
-/// A piece of an outline this near to the edge of the stage runs along it, and is no border.
+/// A piece of an outline this near to the edge of the stage runs along it, and is not a border.
 const EDGE_TOLERANCE: f64 = 0.01;
 /// Nearness is the distance to this power.
 const NEARNESS_EXPONENT: i32 = -3;

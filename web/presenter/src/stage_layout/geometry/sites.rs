@@ -143,7 +143,7 @@ impl Geometry {
         places
     }
 
-    /// Whether an area lies within that of a row, and touches no client in an upper corner, no node and no border.
+    /// Whether an area lies within a row's area, and touches no client in an upper corner, no node and no border.
     fn is_free_for_name(&self, area: &Rectangle, row: &[NodeId], rows: &[Vec<NodeId>]) -> bool {
         let clients = [LEFT, RIGHT].map(|side| self.corner(Some(side), self.corner_width));
         let corners =

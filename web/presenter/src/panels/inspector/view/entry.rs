@@ -75,7 +75,7 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
     let EntryId { index, term } = id;
     let (answer, rule) = match commit {
         Commit::Committed { known_by, disks } => {
-            let promise = if is_durability_guaranteed(world) {
+            let guarantee = if is_durability_guaranteed(world) {
                 t!("Every later leader will have it.")
             } else {
                 t!("By the rules of Raft, every later leader has it. But this run leaves out a rule, began \
@@ -87,7 +87,7 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
                 "It is on disk at {disks} of {servers} servers.",
                 servers
             );
-            let answer = text::sentences([t!("It is committed."), &who_knows(known_by), &copies, promise]);
+            let answer = text::sentences([t!("It is committed."), &who_knows(known_by), &copies, guarantee]);
             return Why::new(tr!("Is entry {index} safe?"), answer, STAYS);
         }
         Commit::Superseded => {
@@ -312,9 +312,9 @@ mod tests {
         assert!(text.starts_with("The leader counts entry 1 on 0 of 1 voter ("), "{text}");
     }
 
-    /// Once a disk is lost, Raft cannot promise that committed entries stay, and the inspector says so.
+    /// Once a disk is lost, Raft cannot guarantee that committed entries stay, and the inspector says so.
     #[test]
-    fn nothing_is_promised_once_a_disk_was_lost() {
+    fn nothing_is_guaranteed_once_a_disk_was_lost() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.run_for(200);
         assert!(answer(&sample, leader, 1).ends_with("Every later leader will have it."));

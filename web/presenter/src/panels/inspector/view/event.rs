@@ -60,7 +60,7 @@ pub(super) fn view(past: Past, seq: u64) -> Option<InspectorView> {
     })
 }
 
-/// Returns the rule behind an event: that of its fact, or of the fact in the same step that explains it.
+/// Returns the rule behind an event: the rule of its fact, or of the fact in the same step that explains it.
 pub(super) fn rule(past: Past, event: &Event) -> Option<Clause> {
     match &event.kind {
         EventKind::Fact(fact) => Some(fact.clause()),

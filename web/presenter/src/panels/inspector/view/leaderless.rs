@@ -72,7 +72,7 @@ fn vote_count(tally: &Votes) -> String {
     }
 }
 
-/// Explains how far the best candidate would get, and what the user can mend, unless too many disks are lost.
+/// Explains how far the best candidate would get, and what the user can fix, unless too many disks are lost.
 fn why_nobody_can_win(stuck: &Stuck) -> String {
     let mut all = match &stuck.best {
         Some(ballot) => best_try(ballot),
