@@ -53,7 +53,7 @@ pub(super) fn rust_test(scenario: &Scenario) -> String {
 use mini_raft_core::play::play;
 use mini_raft_core::scenario::Scenario;
 
-/// What the scenario expects comes true, and no law of Raft is broken but as it says.
+/// The scenario's expectations are met, and it violates only the guarantees that it expects to violate.
 #[test]
 fn saved_run_{function}() {{
     let scenario = Scenario::from_json(SCENARIO).expect("the page saved it");
