@@ -40,7 +40,7 @@ pageTest("Without the rule of Figure 8, the run goes on until somebody is harmed
   for (const name of ["See it break", "Show a run with harm", "See it break"]) {
     await card.getByRole("button", { name, exact: true }).click();
   }
-  await card.getByText(/This breaks a law: state machine safety/i).waitFor();
+  await card.getByText(/This breaks a guarantee: state machine safety/i).waitFor();
   await eventually(page, "the last card is in sight", () => {
     const { scrollTop, clientHeight, scrollHeight } = document.querySelector(".case .lesson-now");
     return scrollHeight - scrollTop - clientHeight < 2;

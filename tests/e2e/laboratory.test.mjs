@@ -31,7 +31,7 @@ pageTest("A vote, the end of the last leader, ten events and PreVote need no scr
 
   await tab(page, "Network");
   await assertFound(page, panel.getByRole("checkbox", { name: "PreVote" }));
-  await assertFound(page, panel.getByRole("button", { name: "Begin anew" }));
+  await assertFound(page, panel.getByRole("button", { name: "Start again with these" }));
 });
 
 pageTest("The caption tells the news of a run with other settings", { ...LAPTOP, ...AFTER_COMMIT }, async ({ page }) => {

@@ -36,7 +36,7 @@ pageTest("A presenter's remote goes to the next key moment, and turns the screen
   await paused(page);
   const title = page.locator('.notice[data-tone="moment"] b');
   await page.keyboard.press("PageDown");
-  await title.filter({ hasText: "are not those of the others" }).waitFor();
+  await title.filter({ hasText: "differ from the other logs" }).waitFor();
   await page.keyboard.press("PageDown");
   await title.filter({ hasText: "removes them" }).waitFor();
   const blank = page.locator(":root[data-blank]");
@@ -48,7 +48,7 @@ pageTest("A presenter's remote goes to the next key moment, and turns the screen
   await frame(page);
   assert.equal(await time(page), at, "the key only brings the page back");
   await page.keyboard.press("PageUp");
-  await title.filter({ hasText: "are not those of the others" }).waitFor();
+  await title.filter({ hasText: "differ from the other logs" }).waitFor();
 });
 
 pageTest("A click or a tap ends the black screen, and does nothing else", { ...AFTER_ELECTION, hasTouch: true }, async ({ page }) => {

@@ -55,7 +55,7 @@ pageTest("A run can start again with other settings; an error is shown beside it
   assert.deepEqual(await accessibilityFindings(page), []);
   await nodes.fill("3");
   await form.getByLabel("Heartbeat every").fill("20");
-  await form.getByRole("button", { name: "Begin anew with these" }).click();
+  await form.getByRole("button", { name: "Start again with these" }).click();
   await eventually(page, "three nodes", () => document.querySelectorAll("[data-node]").length === 3);
   assert.equal(await form.getByLabel("Heartbeat every").inputValue(), "20");
   await page.getByText("expected a whole number").waitFor({ state: "hidden" });

@@ -26,7 +26,7 @@ pageTest("Writes to an isolated leader keep their order, and are named once they
   await page.locator(".simple-key").getByText("the logs differ").waitFor();
   const reason = page.getByText("has entries in conflict");
   assert.equal(await reason.isVisible(), false);
-  await page.getByRole("button", { name: "Promises kept" }).click();
+  await page.getByRole("button", { name: "Guarantees kept" }).click();
   await reason.waitFor();
   await page.keyboard.press("Escape");
 

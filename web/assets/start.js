@@ -303,7 +303,7 @@
     } else if (started && error instanceof WebAssembly.RuntimeError) {
       problem = [
         phrase("The page has stopped."),
-        phrase("That is a mistake in it, not in what you did. Load it again to go on. If you report it, add this: {reason}"),
+        phrase("This is a bug, and not your fault. Reload the page to continue. If you report it, add this: {reason}"),
         complaint,
       ];
     }

@@ -153,7 +153,7 @@ rules! {
     LearnersVoteWhenAsked, "learners-vote-when-asked", Liveness, translatable!("thesis 4.2.1"), translatable!("A server votes when it is asked, even if its own log does not make it a voter yet.");
     SnapshotCarriesConfiguration, "snapshot-carries-configuration", Safety, translatable!("Figure 12"), translatable!("A snapshot holds the configuration of its last entry.");
     SnapshotCarriesSessions, "snapshot-carries-sessions", Client, translatable!("§8, thesis 6.3"), translatable!("A snapshot contains the sessions of clients.");
-    ForgetfulNotCounted, "forgetful-not-counted", Safety, translatable!("§5.1, Figure 2"), translatable!("A server that lost its stable storage neither votes nor counts until it is admitted anew.");
+    ForgetfulNotCounted, "forgetful-not-counted", Safety, translatable!("§5.1, Figure 2"), translatable!("A server that lost its stable storage neither votes nor counts until it is admitted again.");
     WriteFailureStops, "write-failure-stops", Safety, translatable!("Figure 2"), translatable!("A server whose write failed stops.");
     WriteMatchedById, "write-matched-by-id", Safety, translatable!("thesis 10.2.1"), translatable!("A completed write is matched by its id, not by an index.");
     LeaseWithinDrift, "lease-within-drift", Client, translatable!("thesis 6.4.1"), translatable!("A lease is shorter than the minimum election timeout, by the greatest drift of the clocks.");

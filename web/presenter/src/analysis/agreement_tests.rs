@@ -525,7 +525,7 @@ fn the_verdict_does_not_deny_a_conflict_between_logs() {
     session.update(ClusterMsg::Crash(old.0));
     let terms = BTreeSet::from_iter(log_view(&session, 9).rows.iter().map(|row| row.cells[1].term));
     let checks = checks_view(&session);
-    assert_eq!((terms.len(), checks.verdict()), (2, "Promises kept"));
+    assert_eq!((terms.len(), checks.verdict()), (2, "Guarantees kept"));
     assert!(
         checks.why_harmless.contains(&format!("{old}")) && checks.why_harmless.contains("conflict"),
         "{checks:?}"

@@ -27,7 +27,7 @@ pub fn clause(check: &Check) -> String {
         Check::Role { node, role: wanted } => {
             tr!("condition" => "{node} is {role}", node = target(*node), role = role(*wanted))
         }
-        Check::Violations(broken) if broken.is_empty() => tr!("every promise holds"),
+        Check::Violations(broken) if broken.is_empty() => tr!("every guarantee holds"),
         Check::Violations(broken) => {
             tr!(
                 "the run breaks {promise}",
@@ -220,7 +220,7 @@ fn event(event: &EventLike) -> String {
             tr!("condition" => "{receiver} gets {message}")
         }
         "drop" => tr!("{message} gets lost", message = fields.take("kind", t!("a message"))),
-        "violation" => tr!("the run breaks {promise}", promise = fields.take("property", t!("a promise"))),
+        "violation" => tr!("the run breaks {promise}", promise = fields.take("property", t!("a guarantee"))),
         "fault" => tr!("you use {action}", action = fields.take("do", t!("an action"))),
         _ => server_event(&mut fields),
     };

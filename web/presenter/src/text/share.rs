@@ -77,7 +77,7 @@ pub const BOOKMARK_TOO_FAR: Phrase = phrase!(
 
 /// Notice that a reload or Back finds no bookmark, or one that this version cannot read.
 pub const BOOKMARK_LOST: Phrase = phrase!(
-    "The page cannot restore what you did here: the browser no longer has it, or another version of the page has stored it. You begin anew."
+    "The page cannot restore what you did here: the browser no longer has it, or another version of the page has stored it. You start again."
 );
 
 /// Notice that the browser's storage has no room for the bookmark.

@@ -191,7 +191,7 @@ pub fn bare_news(news: &News) -> String {
 /// `is_sound` says that Raft keeps its promises in this run, so that a sentence may cite a rule.
 fn worded(news: &News, is_sound: bool) -> String {
     match *news {
-        News::Violation => tr!("Something went wrong: a promise of Raft is broken."),
+        News::Violation => tr!("Something went wrong: a guarantee of Raft is broken."),
         // Translators: {change} is always a noun: "city = Oslo", or "the deletion of “city”".
         News::Requested { ref op } => tr!("You send {change}.", change = change(op)),
         News::Crashed { node, was_leader: true } => {
@@ -228,7 +228,7 @@ fn worded(news: &News, is_sound: bool) -> String {
         News::HealedOneWay { from, to } => tr!("The link from {from} to {to} heals, in this direction only."),
         News::Healed { link: None } if is_sound => tr!("The links heal, and messages flow again."),
         News::Healed { link: None } => tr!("The links heal."),
-        News::Dropped => tr!("A message is dropped: whoever gets no answer tries again."),
+        News::Dropped => tr!("A message is dropped. Unanswered requests are sent again."),
         News::Transfer { from, to } => {
             full_stop(&tr!("{node} begins to hand leadership to {to}", node = from))
         }

@@ -32,7 +32,7 @@ const PLAY_ON: &str = "What you did by hand has had no effect yet that could be 
                        students would have solved the task, and come back.";
 
 /// What to do if the run has too many events.
-const TOO_LONG: &str = "This run is too long for a lesson. Begin it anew, and do your steps earlier.";
+const TOO_LONG: &str = "This run is too long for a lesson. Start it again, and do your steps earlier.";
 /// What to do if the browser does not store the form.
 const NOT_STORED: &str =
     "The browser cannot store these texts, so a reload loses them. Save the lesson as a file.";

@@ -31,7 +31,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     let words = move || if is_simple() { view.read().verdict().to_owned() } else { view.read().summary() };
     let name = move || match (is_simple(), holds()) {
         (true, _) => words(),
-        (false, true) => tr!("{checks} of safety hold", checks = words()),
+        (false, true) => tr!("{checks} passed: Raft’s guarantees hold", checks = words()),
         (false, false) => tr!("Safety is broken: {violations}", violations = words()),
     };
     let why_harmless =
@@ -77,7 +77,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
             node_ref=list
         >
             <header role="none">
-                <h2>{t!("Laws of Raft, checked after every event")}</h2>
+                <h2>{t!("Raft’s guarantees, checked after every event")}</h2>
                 <CloseButton popover="checks-list"/>
             </header>
             <Show when=move || !view.read().details.is_empty()><EnglishNote/></Show>
@@ -131,6 +131,7 @@ fn Violation(violation: ViolationView) -> impl IntoView {
 
 /// A safety property in the list. `holds` is `None` if the page cannot judge it.
 fn property(&(property, holds): &(Property, Option<bool>)) -> impl IntoView + use<> {
+    // The context is part of the key of each translation, so rewording it would lose them.
     let state = match holds {
         None => t!("law of Raft" => "not judged"),
         Some(true) => t!("law of Raft" => "holds"),

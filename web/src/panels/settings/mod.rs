@@ -76,7 +76,7 @@ fn SettingsForm(
     let common = fields.by_ref().take(COMMON_SETTINGS).collect_view();
     let rare = fields.collect_view();
     let title = if only_timers { t!("The length of the timers") } else { "How the run begins" };
-    let submit = if only_timers { t!("Use this timeout") } else { "Begin anew with these" };
+    let submit = if only_timers { t!("Use this timeout") } else { "Start again with these" };
     view! {
         <form class="settings" aria-label=title on:submit=begin>
             <h2>{title}</h2>

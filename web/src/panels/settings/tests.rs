@@ -27,7 +27,7 @@ async fn what_is_typed_is_sent_and_stays_when_it_is_refused() {
     let switch = fields.iter().position(|field| field.type_() == "checkbox").expect("a switch");
     let was_on = fields[switch].checked();
     fields[switch].click();
-    mounted.button("Begin anew with these").click();
+    mounted.button("Start again with these").click();
     let mut typed = values;
     typed[0] = "70".to_owned();
     typed[switch] = (!was_on).to_string();

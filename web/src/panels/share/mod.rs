@@ -278,7 +278,7 @@ fn Files() -> impl IntoView {
                     format=FileFormat::Scenario
                 />
                 <File name=t!("Trace") about=t!("every event so far, a line of JSON each") format=FileFormat::Trace/>
-                <File name=t!("Rust test") about=t!("plays the run, and fails if a law of Raft breaks") format=FileFormat::RustTest/>
+                <File name=t!("Rust test") about=t!("plays the run, and fails if a guarantee is broken") format=FileFormat::RustTest/>
                 <File name=t!("ShiViz log") about=t!("what each host did so far, with vector clocks") format=FileFormat::ShiViz/>
             </ul>
         </section>

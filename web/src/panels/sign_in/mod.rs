@@ -65,7 +65,7 @@ fn TokenForm() -> impl IntoView {
             <p class="note" id="sign-in-where">
                 "It is the text in the file that the nodes were started with ("
                 <span translate="no">"--client-token-file"</span>
-                "). Whoever runs the cluster can \
+                "). The cluster’s operator can \
                  give it to you."
             </p>
             <button class="primary" type="submit">"Sign in"</button>

@@ -56,8 +56,8 @@ impl ChecksView {
         let is_broken = |property| self.properties.contains(&(property, Some(false)));
         match VERDICTS.into_iter().find(|(property, _)| is_broken(*property)) {
             Some((_, verdict)) => verdict.get(),
-            None if self.violations > 0 => t!("A promise is broken"),
-            None => t!("Promises kept"),
+            None if self.violations > 0 => t!("A guarantee is broken"),
+            None => t!("Guarantees kept"),
         }
     }
 
@@ -145,7 +145,7 @@ mod tests {
         checks.observe(&elected(1, 2));
         let broken = checks_view_of(&checks);
         assert!(broken.violations >= 1);
-        assert_eq!([holds.verdict(), broken.verdict()], ["Promises kept", "Two leaders in one term"]);
+        assert_eq!([holds.verdict(), broken.verdict()], ["Guarantees kept", "Two leaders in one term"]);
         assert_eq!(broken.properties[0], (Property::ElectionSafety, Some(false)));
         assert_eq!((broken.details[0].property.as_str(), broken.details[0].event), ("Election safety", 1));
     }

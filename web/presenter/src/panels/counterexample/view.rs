@@ -172,7 +172,7 @@ fn harm_card(rules: &[Rule], why: &Explanation) -> ExplanationCardView {
         Some(EventKind::Violation(violation)) => {
             vec![
                 stored_english::finding(&violation.detail),
-                tr!("This breaks a law: {law}.", law = text::property(violation.property)),
+                tr!("This breaks a guarantee: {guarantee}.", guarantee = text::property(violation.property)),
             ]
         }
         _ => vec![strings::stuck(why.missing.as_ref())],

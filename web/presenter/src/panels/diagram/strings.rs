@@ -77,7 +77,7 @@ pub(super) fn mark(mark: &DiagramMark, node: &str) -> String {
         MarkKind::Crashed => "crashes",
         MarkKind::Restarted => "starts again",
         MarkKind::Snapshot => "has a new snapshot",
-        MarkKind::Broken => "breaks a law",
+        MarkKind::Broken => "breaks a guarantee",
     };
     format!("{node} {did}, at {}.", moment(Micros(mark.at.at_us)))
 }

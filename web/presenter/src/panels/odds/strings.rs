@@ -66,7 +66,7 @@ pub(super) fn availability(values: &[Measurement], length: Micros) -> String {
 
 /// Says how many futures violate a safety property.
 pub(super) fn broken(broken: usize, all: usize) -> String {
-    format!("In {} futures a law of Raft is broken.", of(broken, all))
+    format!("In {} futures a guarantee is broken.", of(broken, all))
 }
 
 /// Says within which time half of the futures and nine of ten reach a goal, and how many never do. The four verbs are

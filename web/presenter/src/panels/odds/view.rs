@@ -77,7 +77,7 @@ fn broken(futures: &Futures) -> Option<ChartView> {
     let first = broken.first()?;
     let summary = strings::broken(broken.len(), futures.known.len());
     let pick = Pick { label: "one of them".to_owned(), seed: first.seed };
-    let title = "Laws of Raft".to_owned();
+    let title = "Raft’s guarantees".to_owned();
     Some(ChartView { name: "broken", title, summary, picks: vec![pick], ..ChartView::default() })
 }
 
@@ -142,7 +142,7 @@ mod tests {
                  3 s.",
                 "In half of the futures a leader is at work for at least 83 % of the next 3 s, in nine of ten for at \
                  least 70 %.",
-                "In 9 of 100 futures a law of Raft is broken.",
+                "In 9 of 100 futures a guarantee is broken.",
             ]
         );
     }

@@ -160,7 +160,7 @@ const KINDS: [(TimelineMarkKind, &str, &str); 8] = [
     (TimelineMarkKind::Cut, "cut", "cut"),
     (TimelineMarkKind::Crash, "crash", "crash"),
     (TimelineMarkKind::Wipe, "wipe", "disk lost"),
-    (TimelineMarkKind::Violation, "violation", "law broken"),
+    (TimelineMarkKind::Violation, "violation", "violation"),
 ];
 
 /// Returns dashed lines for the periods without a leader. Periods that the page missed are left out.

@@ -20,8 +20,7 @@ use crate::text::{count, listed, sentences, vote};
 pub const HOW: &str = "Write a line for each server, with the term of each entry. Or paste a question.";
 
 /// The notice for a history that the simulator has not followed.
-pub const NOT_PLAYABLE: Phrase =
-    phrase!("The simulator could not play this. That is a mistake in Mini-Raft.");
+pub const NOT_PLAYABLE: Phrase = phrase!("The simulator could not play this. That is a bug in Mini-Raft.");
 
 /// The names and texts of the examples.
 pub const EXAMPLES: [(&str, &str); 3] = [
