@@ -74,7 +74,9 @@ impl Navigation {
             Some(entry) if Some(&entry.id) == id.as_ref() => return false,
             entry => entry.is_none(),
         };
+        // The session still shows the entry that the user has left, and may return to.
         self.save(session);
+        // The page gives an id to each entry that it shows, so an entry without one is new.
         let was_visited = id.is_some();
         let id = id.unwrap_or_else(browser::name_entry);
         // The bookmark leaves the storage. If restoring it stops the page, the next reload then starts without it.
@@ -93,6 +95,7 @@ impl Navigation {
             // A link has not opened its run if that still takes time, or if the page shows an error.
             let is_busy = session.counterexamples.is_searching() || session.is_reading();
             is_pending = is_link && (is_busy || session.player.notices.current().tone == Tone::Bad);
+            // A visited entry should have had a bookmark, unless the browser forbids storage.
             if was_visited && !is_pending && Storage::Tab.is_allowed() {
                 session.update(Msg::Warn(text::share::BOOKMARK_LOST));
             }
@@ -154,6 +157,7 @@ impl Navigation {
             session.player.previous_run_id() == Some(old_run_id) && entry.subject != Subject::Cluster;
         if keeps_old_run || entry.has_switched_view || Subject::of(session) != entry.subject {
             let link = Subject::link(session);
+            // A pending entry has no run of its own for Back to return to, so it is reused.
             let id =
                 if entry.is_pending { browser::replace_entry(&link) } else { browser::push_entry(&link) };
             drop(borrowed);

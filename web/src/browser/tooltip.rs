@@ -28,18 +28,8 @@ const GAP: f64 = 4.0;
 /// Opens and closes the tooltip for as long as the page is open.
 pub fn explain_terms() {
     // Not `pointerover`: a text that appears under a resting pointer must not open the tooltip.
-    on_window("pointermove", |event| {
-        let is_mouse = event.dyn_ref().is_some_and(|event: &PointerEvent| event.pointer_type() != "touch");
-        match closest_to_target(event, TERM) {
-            Some(term) if is_mouse => open(&term),
-            // The pointer may be on its way to the tooltip.
-            None if closest_to_target(event, TOOLTIP)
-                .or_else(|| closest_to_target(event, ANCHOR))
-                .is_some() => {}
-            None if is_mouse && !is_opened_by_keyboard() => close(),
-            _ => {}
-        }
-    });
+    on_window("pointermove", follow_mouse);
+    // A finger and a keyboard cannot hover, so a tap or the focus opens the tooltip too.
     for name in ["pointerup", "focusin"] {
         on_window(name, |event| match closest_to_target(event, TERM) {
             Some(term) => open(&term),
@@ -66,6 +56,23 @@ pub fn explain_terms() {
             close();
         }
     });
+}
+
+/// Opens the tooltip of the term under the mouse, and closes it when the mouse has left.
+fn follow_mouse(event: &Event) {
+    let is_mouse = event.dyn_ref().is_some_and(|event: &PointerEvent| event.pointer_type() != "touch");
+    if !is_mouse {
+        return;
+    }
+    if let Some(term) = closest_to_target(event, TERM) {
+        open(&term);
+        return;
+    }
+    // The mouse may be on the tooltip, or on its way there.
+    let is_near = closest_to_target(event, TOOLTIP).is_some() || closest_to_target(event, ANCHOR).is_some();
+    if !is_near && !is_opened_by_keyboard() {
+        close();
+    }
 }
 
 fn on_window(event_name: &'static str, handle: fn(&Event)) {

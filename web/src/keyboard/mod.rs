@@ -23,75 +23,109 @@ const CLICK_FOCUSED: &str =
 /// Handles key presses for as long as the page is open.
 pub fn listen() {
     let shared = use_shared();
-    let SharedViews { stage, parts, began_by_hand, is_by_hand, .. } = shared;
     let dispatcher = use_dispatcher();
     let prefs = use_preferences();
     end_black_screen_by_pointer(prefs.blank);
     window_event_listener_untyped("keydown", move |event| {
-        // When a password manager fills in a form, it sends events with this name that are no keyboard events.
+        // When a password manager fills in a form, it sends events with this name that are not keyboard events.
         let Ok(event) = event.dyn_into::<KeyboardEvent>() else { return };
-        if prefs.blank.get_untracked() {
-            // Any key ends the black screen, and has no other effect.
-            event.prevent_default();
-            prefs.blank.set(false);
-            return;
-        }
-        let in_dialog = document().query_selector("dialog[open]").is_ok_and(|open| open.is_some());
-        if let Some(msg) = undo_or_redo(&event)
-            && !in_dialog
-        {
-            event.prevent_default();
-            dispatcher.send(msg);
-            return;
-        }
-        let key = typed(&event);
-        let closes_help = key == "?" && prefs.help_open.get_untracked();
-        let is_off = is_character_key(&key) && !prefs.letters.get_untracked();
-        // After a move, the focus is in the logs or in the form, and the remote must work all the same.
-        let steps_through_moves =
-            began_by_hand.get_untracked() && key.starts_with("Page") && !event.ctrl_key();
-        let is_needed_by_target = !steps_through_moves && is_needed_by_target(&event);
-        if !is_needed_by_target && is_in_menu(&event) && (is_navigation_key(&key) || is_character_key(&key)) {
-            // In the closed menu of scenarios, each of these keys would load another scenario, and the run would be
-            // lost.
-            event.prevent_default();
-        }
-        if is_off || is_needed_by_target || (in_dialog && !closes_help) {
-            return;
-        }
-        let nodes = stage.read_untracked().nodes.len() as u32;
-        let focused = focused_node(&event);
-        if key == "ArrowDown" && focused.is_some() {
-            // Moves the focus into the node's menu, if it is open.
-            event.prevent_default();
-            browser::focus(".node-menu button:not(:disabled)");
-            return;
-        }
-        let shows_moves = is_by_hand.get_untracked() && prefs.view.get_untracked() == PageView::Play;
-        let uses_remote = steps_through_moves || prefs.projector.get_untracked();
-        if key.starts_with("Page") && !uses_remote && browser::page_scrolls() {
-            return;
-        }
-        let of_remote = match key.as_str() {
-            // A single step would end the waiting, and only the laboratory is for that.
-            "ArrowRight" if shows_moves => action_of_remote("PageDown"),
-            "ArrowLeft" if shows_moves => action_of_remote("PageUp"),
-            key if uses_remote => action_of_remote(key),
-            _ => None,
-        };
-        let Some(action) = of_remote.or_else(|| action_of_key(&key, nodes, focused)) else { return };
-        let is_hidden = action.needed_part().is_some_and(|part| !parts.get_untracked().has(part));
-        if is_hidden && prefs.view.get_untracked() == PageView::Learn {
-            return;
-        }
-        if key == "Escape" {
-            dispatcher.send(Msg::DismissNotice);
-        } else {
-            // The browser closes a popover on Escape only if the event is not prevented.
-            event.prevent_default();
-        }
-        perform(action, shared, prefs, dispatcher);
+        handle_key(&event, shared, prefs, dispatcher);
     });
+}
+
+/// Gives a key press to the first of these that wants it: the black screen, undo and redo, the control with the focus,
+/// an open dialog, and the shortcuts. For example, the space bar types a space in a text field, and pauses elsewhere.
+fn handle_key(event: &KeyboardEvent, shared: SharedViews, prefs: Preferences, dispatcher: Dispatcher) {
+    // Any key ends the black screen, and has no other effect.
+    if prefs.blank.get_untracked() {
+        event.prevent_default();
+        prefs.blank.set(false);
+        return;
+    }
+
+    // Undo and redo come early, because the next step leaves keys with Ctrl to the browser.
+    let in_dialog = document().query_selector("dialog[open]").is_ok_and(|open| open.is_some());
+    if !in_dialog && let Some(msg) = undo_or_redo(event) {
+        event.prevent_default();
+        dispatcher.send(msg);
+        return;
+    }
+
+    // After a move, the focus is in the logs or in the form, and a presenter's remote must work all the same.
+    let key = typed(event);
+    if !steps_through_moves(event, &key, shared) && is_needed_by_target(event) {
+        return;
+    }
+    // In the closed menu of scenarios, each of these keys would load another scenario, and the run would be lost.
+    if is_in_menu(event) && (is_navigation_key(&key) || is_character_key(&key)) {
+        event.prevent_default();
+    }
+
+    // Shortcuts must not change the page behind a dialog, but the key that opens the help also closes it.
+    let closes_help = key == "?" && prefs.help_open.get_untracked();
+    let is_disabled = is_character_key(&key) && !prefs.letters.get_untracked();
+    if is_disabled || (in_dialog && !closes_help) {
+        return;
+    }
+    handle_shortcut(event, &key, shared, prefs, dispatcher);
+}
+
+/// Performs the shortcut of a key. If it has none here, the key is left to the browser.
+fn handle_shortcut(
+    event: &KeyboardEvent,
+    key: &str,
+    shared: SharedViews,
+    prefs: Preferences,
+    dispatcher: Dispatcher,
+) {
+    if key == "ArrowDown" && focused_node(event).is_some() {
+        // Moves the focus into the node's menu, if it is open.
+        event.prevent_default();
+        browser::focus(".node-menu button:not(:disabled)");
+        return;
+    }
+    let Some(action) = find_action(event, key, shared, prefs) else { return };
+    // When a lesson hides a control, its shortcut is off too.
+    let is_hidden = action.needed_part().is_some_and(|part| !shared.parts.get_untracked().has(part));
+    if is_hidden && prefs.view.get_untracked() == PageView::Learn {
+        return;
+    }
+    // The browser closes a popover on Escape only if the event is not prevented.
+    if key == "Escape" {
+        dispatcher.send(Msg::DismissNotice);
+    } else {
+        event.prevent_default();
+    }
+    perform(action, shared, prefs, dispatcher);
+}
+
+/// Looks up what a key does. While somebody presents, the keys of a presenter's remote take precedence.
+fn find_action(
+    event: &KeyboardEvent,
+    key: &str,
+    shared: SharedViews,
+    prefs: Preferences,
+) -> Option<KeyAction> {
+    // A remote sends Page Up and Page Down, which everybody else needs for scrolling.
+    let uses_remote = steps_through_moves(event, key, shared) || prefs.projector.get_untracked();
+    if key.starts_with("Page") && !uses_remote && browser::page_scrolls() {
+        return None;
+    }
+    let shows_moves = shared.is_by_hand.get_untracked() && prefs.view.get_untracked() == PageView::Play;
+    let remote_action = match key {
+        // The arrows go by whole moves here. Steps through single events are for the laboratory.
+        "ArrowRight" if shows_moves => action_of_remote("PageDown"),
+        "ArrowLeft" if shows_moves => action_of_remote("PageUp"),
+        _ if uses_remote => action_of_remote(key),
+        _ => None,
+    };
+    let nodes = shared.stage.read_untracked().nodes.len() as u32;
+    remote_action.or_else(|| action_of_key(key, nodes, focused_node(event)))
+}
+
+/// Whether this is Page Up or Page Down in a run that began by hand. With Ctrl, these keys switch the browser's tabs.
+fn steps_through_moves(event: &KeyboardEvent, key: &str, shared: SharedViews) -> bool {
+    shared.began_by_hand.get_untracked() && key.starts_with("Page") && !event.ctrl_key()
 }
 
 /// Does what a shortcut stands for: sends its `Msg`, or changes a preference.
@@ -214,6 +248,7 @@ fn is_needed_by_target(event: &KeyboardEvent) -> bool {
     if key == " " && target.matches(CLICK_FOCUSED).unwrap_or(false) && !is_in("dialog") {
         return false;
     }
+    // A slider takes no text, so letters and the space bar stay shortcuts.
     if is_in("input[type=range]") {
         return navigates;
     }

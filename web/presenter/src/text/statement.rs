@@ -1,7 +1,7 @@
 //! The states and the news of the analysis, each as one sentence of at most 110 characters, which fit the caption.
 //!
 //! A sentence begins with a fact about this run, and most end with the rule of Raft behind it, or with what to do. Where
-//! Raft cannot keep its promises, such a rule may be false, so those statements have a second sentence without it.
+//! Raft cannot keep its guarantees, such a rule may be false, so those statements have a second wording without it.
 
 use mini_raft_core::kv::Op;
 use mini_raft_core::raft::NodeId;
@@ -30,7 +30,7 @@ pub fn obstacle(state: &State) -> &'static str {
     }
 }
 
-/// Describes a state of the cluster. It cites a rule of Raft only if Raft keeps its promises in this run.
+/// Describes a state of the cluster. It cites a rule of Raft only if Raft keeps its guarantees in this run.
 pub fn state(state: &State, world: &World) -> String {
     worded_state(state, world, keeps_promises(world))
 }
@@ -40,7 +40,9 @@ pub(crate) fn bare_state(state: &State, world: &World) -> String {
     worded_state(state, world, false)
 }
 
-fn worded_state(state: &State, world: &World, is_sound: bool) -> String {
+/// With `may_cite_rule`, a sentence may add what follows from Raft's rules. For example, "… ask for votes" continues
+/// with "and at most one can win", which would be false in a run where servers may vote twice.
+fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
     match *state {
         State::TooFewRunning { running, voters, has_lost_disks } => {
             let fact = match (running, has_lost_disks) {
@@ -57,9 +59,9 @@ fn worded_state(state: &State, world: &World, is_sound: bool) -> String {
                     running
                 ),
             };
-            // This gives no order, because Play's card says what to do.
+            // This gives no advice, because Play's card says what to do.
             let rule = tr!("A change needs a majority, which is {needed}.", needed = majority_of(voters));
-            if is_sound { sentences([fact, rule]) } else { fact }
+            if may_cite_rule { sentences([fact, rule]) } else { fact }
         }
         State::DisksLost { lost, voters } => {
             let fact = trn!(
@@ -67,7 +69,7 @@ fn worded_state(state: &State, world: &World, is_sound: bool) -> String {
                 "{lost} of {voters} servers have lost their disks.",
                 lost
             );
-            if is_sound {
+            if may_cite_rule {
                 sentences([fact, tr!("The rest are not a majority: go back in time.")])
             } else {
                 fact
@@ -96,7 +98,7 @@ fn worded_state(state: &State, world: &World, is_sound: bool) -> String {
         State::PreCandidate { node } => {
             tr!("{node} times out and asks whether it could win an election.")
         }
-        State::Rivals { ref nodes, .. } if is_sound => {
+        State::Rivals { ref nodes, .. } if may_cite_rule => {
             tr!("{servers} ask for votes, and at most one can win.", servers = names(nodes))
         }
         State::Rivals { ref nodes, .. } => tr!("{servers} ask for votes.", servers = names(nodes)),
@@ -116,7 +118,7 @@ fn worded_state(state: &State, world: &World, is_sound: bool) -> String {
                 change = change(op)
             ),
         },
-        State::Joint { leader, old, new } if is_sound => {
+        State::Joint { leader, old, new } if may_cite_rule => {
             tr!("{leader} goes from {old} to {new} voters, and needs a majority of both groups.")
         }
         State::Joint { leader, old, new } => tr!("{leader} goes from {old} to {new} voters."),
@@ -130,11 +132,11 @@ fn worded_state(state: &State, world: &World, is_sound: bool) -> String {
         State::LeaderCutOff { leader: old } if is_old_leader(world, old) => {
             tr!("{old} is cut off and still acts as the leader.")
         }
-        State::LeaderCutOff { leader } if is_sound => {
+        State::LeaderCutOff { leader } if may_cite_rule => {
             tr!("The leader, {leader}, cannot reach a majority, so it commits nothing new.")
         }
         State::LeaderCutOff { leader } => tr!("The leader, {leader}, cannot reach a majority."),
-        State::OldLeader { old, new } if is_sound => {
+        State::OldLeader { old, new } if may_cite_rule => {
             tr!("{old} is cut off and still acts as the leader, but only {new} can commit a new change.")
         }
         State::OldLeader { old, .. } => tr!("{old} is cut off and still acts as the leader."),
@@ -154,7 +156,7 @@ fn worded_state(state: &State, world: &World, is_sound: bool) -> String {
         State::NoLeader => {
             tr!("There is no leader, so each server waits for its timer: the ring around it.")
         }
-        State::Degraded { leader, running, voters } if !is_sound => trn!(
+        State::Degraded { leader, running, voters } if !may_cite_rule => trn!(
             "{leader} is the leader, and 1 of {voters} servers is running.",
             "{leader} is the leader, and {running} of {voters} servers are running.",
             running
@@ -188,8 +190,8 @@ pub fn bare_news(news: &News) -> String {
     worded(news, false)
 }
 
-/// `is_sound` says that Raft keeps its promises in this run, so that a sentence may cite a rule.
-fn worded(news: &News, is_sound: bool) -> String {
+/// Describes news. `may_cite_rule` is as in [`worded_state`].
+fn worded(news: &News, may_cite_rule: bool) -> String {
     match *news {
         News::Violation => tr!("Something went wrong: a guarantee of Raft is broken."),
         // Translators: {change} is always a noun: "city = Oslo", or "the deletion of “city”".
@@ -197,18 +199,18 @@ fn worded(news: &News, is_sound: bool) -> String {
         News::Crashed { node, was_leader: true } => {
             tr!("The leader, {node}, has crashed, so its heartbeats stop.")
         }
-        News::Crashed { node, .. } if is_sound => {
+        News::Crashed { node, .. } if may_cite_rule => {
             tr!("{node} has crashed, but a majority is enough to go on.")
         }
         News::Crashed { node, .. } => full_stop(&tr!("{node} crashes")),
-        News::Restarted { node, is_empty: false } if is_sound => {
+        News::Restarted { node, is_empty: false } if may_cite_rule => {
             tr!("{node} restarts with its log. It rebuilds its data when it learns what is committed.")
         }
         News::Restarted { node, is_empty: false } => {
             tr!("{node} restarts as a follower, with the log on its disk.")
         }
         News::Restarted { node, is_empty: true } => tr!("{node} restarts with an empty disk."),
-        News::Wiped { node } if is_sound => {
+        News::Wiped { node } if may_cite_rule => {
             tr!("{node} loses its disk, so it no longer counts.")
         }
         News::Wiped { node } => full_stop(&tr!("{node} loses its disk")),
@@ -220,13 +222,13 @@ fn worded(news: &News, is_sound: bool) -> String {
         News::Cut { from, to, both: false } => {
             tr!("The link from {from} to {to} breaks, and nobody is told.")
         }
-        News::Partitioned if is_sound => {
+        News::Partitioned if may_cite_rule => {
             tr!("Several links break, and only a majority can still decide.")
         }
         News::Partitioned => tr!("Several links break."),
         News::Healed { link: Some((one, other)) } => tr!("The link between {one} and {other} heals."),
         News::HealedOneWay { from, to } => tr!("The link from {from} to {to} heals, in this direction only."),
-        News::Healed { link: None } if is_sound => tr!("The links heal, and messages flow again."),
+        News::Healed { link: None } if may_cite_rule => tr!("The links heal, and messages flow again."),
         News::Healed { link: None } => tr!("The links heal."),
         News::Dropped => tr!("A message is dropped. Unanswered requests are sent again."),
         News::Transfer { from, to } => {
@@ -262,7 +264,7 @@ fn worded(news: &News, is_sound: bool) -> String {
             ),
         },
         News::Retired { node } => tr!("The leader, {node}, is removed from the voters, and steps down."),
-        News::Won { node, term, votes } if is_sound => trn!(
+        News::Won { node, term, votes } if may_cite_rule => trn!(
             "{node} becomes the leader of term {term} with 1 vote, a majority.",
             "{node} becomes the leader of term {term} with the first {votes} votes, a majority.",
             votes
@@ -272,7 +274,7 @@ fn worded(news: &News, is_sound: bool) -> String {
             tr!("The leader, {node}, hears of term {term} from {by}, and steps down.")
         }
         News::Resigned { node } => tr!("The leader, {node}, gets too few answers, and steps down."),
-        News::Replaced { node, count } if is_sound => trn!(
+        News::Replaced { node, count } if may_cite_rule => trn!(
             "{node} removes 1 entry to match the leader: nothing committed is lost.",
             "{node} removes {count} entries to match the leader: nothing committed is lost.",
             count
@@ -291,7 +293,7 @@ fn worded(news: &News, is_sound: bool) -> String {
         News::SnapshotInstalled { node } => {
             tr!("{node} catches up with a snapshot: a copy of all the data.")
         }
-        News::Committed { leader, ref op } if is_sound => {
+        News::Committed { leader, ref op } if may_cite_rule => {
             tr!("{leader} commits {change}: a majority has it, so it is final.", change = change(op))
         }
         News::Committed { leader, ref op } => tr!("{leader} commits {change}.", change = change(op)),

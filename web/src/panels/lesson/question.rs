@@ -29,9 +29,11 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
     let send = use_send();
     let QuestionView { choices, many, are_logs, beside, case, .. } = question;
     let is_number = choices.is_empty() && case.is_none();
+    // Restore the unsent answer, but only if it belongs to this question, which its link identifies.
     let UnsentAnswer(unsent) = use_context().unwrap_or_default();
     let link = use_run().view(Refresh::Event, PageSession::link_to_screen).get_untracked();
-    let kept = unsent.with_value(|(of, said)| if *of == link { said.clone() } else { Vec::new() });
+    let kept =
+        unsent.with_value(|(saved_link, said)| if *saved_link == link { said.clone() } else { Vec::new() });
     let said = RwSignal::new(kept);
     effect(move || unsent.set_value((link.clone(), said.get())));
     let offered: Vec<AnswerPart> = choices.iter().map(|(part, _)| part.clone()).collect();
@@ -52,6 +54,7 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
         let is_marked = said.read_untracked().contains(&part);
         let choose = move |event| {
             said.update(|said| {
+                // A radio button replaces the whole answer. A checkbox changes only its own part.
                 said.retain(|other| many && *other != part);
                 if event_target_checked(&event) {
                     said.push(part.clone());

@@ -57,7 +57,7 @@ fn SettingsForm(
     let mut fields =
         SETTINGS.iter().enumerate().filter(|(_, setting)| is_shown(setting)).map(|(position, setting)| {
             let field_error = Signal::derive(move || match view.read().field_errors.get(position) {
-                // The simulator says in English what is wrong.
+                // The simulator's errors are English, so a translated form shows one general hint instead.
                 Some(error) if !error.is_empty() && only_timers && is_translated() => tr!(
                     "Type two numbers of milliseconds: the first longer than a heartbeat, the second at least as long and up to an hour."
                 ),

@@ -121,77 +121,39 @@ impl Animation {
         let Some(layer) = self.layer() else { return };
         self.assign_elements(&layer, flights, style_of);
         let _ = layer.class_list().toggle_with_force("moving", is_playing);
-        // To move an element makes the browser lay out and paint the page. So while the run plays, only those follow
-        // their pictures that style/stage/messages.css lets the user press.
-        let are_all_targets = self.parts.has(Part::Laboratory);
-        let are_labels_targets = self.is_lesson && self.parts.has(Part::MessageActions);
-        let may_be_pressed = self.has_touch || layer.matches(".stage-svg:hover *").unwrap_or(true);
-        let batch = self.due_batch();
-        let with_words = self.shown.iter().filter_map(|shown| shown.style.as_ref()?.words.as_ref()).count();
-        let are_words_few = with_words <= LABELS_MAX;
-        let vocabulary = self.vocabulary();
-        let mut labels = Labels::new(geometry, self.taken.get_value());
-        labels.keep_clear(&self.kept_clear);
-        let scale = geometry.text_scale();
+        let targets = self.targets(&layer);
+        let mut placer = self.placer(geometry, is_playing);
+        let scale = placer.scale;
         let mut pills = Vec::new();
         let mut on_top = Vec::new();
-        let mut stopped = Vec::new();
+        let mut arrows = Vec::new();
         for flight in flights {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
             let Some(style) = &shown.style else { continue };
-            // A message to a server that is down has no label. A moving message keeps its label, or stays without one.
-            // `None` leaves it to the room that there is.
-            let must_have_label = if flight.is_quiet {
-                Some(false)
-            } else if is_playing {
-                shown.has_label
-            } else {
-                None
-            };
-            let label = match (must_have_label, &shown.shape) {
-                (Some(true), Some(pill)) => {
-                    labels.place(flight, size_of_shape(pill, scale), is_playing).map(|at| (pill.clone(), at))
-                }
-                // To measure the words of hundreds of marks would slow down every frame.
-                (None, _) if are_words_few => style.pills(vocabulary).into_iter().find_map(|pill| {
-                    let at =
-                        place_label(&mut labels, flight, style, size_of_shape(&pill, scale), is_playing)?;
-                    Some((pill, at))
-                }),
-                _ => None,
-            };
-            let has_label = label.is_some();
             let hue = style.hue;
+
+            let label = placer.label(flight, shown, style);
+            let has_label = label.is_some();
+            let (shape, at) = label.unwrap_or_else(|| placer.mark(flight, style));
             shown.has_label = Some(has_label);
-            let (shape, at) = match label {
-                Some(label) => label,
-                None if is_playing => (style.shape.clone(), flight.at),
-                None => {
-                    let diameter = 2.0 * reach(&style.shape) * scale;
-                    (style.shape.clone(), labels.place_mark(flight, diameter))
-                }
-            };
+
+            // While time is stopped, no movement shows where a message is going, so it gets an arrow.
             let goes_on = !flight.is_quiet && flight.motion != Motion::Lost;
             if !is_playing && goes_on && (has_label || flights.len() <= ARROWS_MAX) {
                 let (width, height) = size_of_shape(&shape, scale);
-                stopped.push((Rectangle { centre: at, width, height }, flight.heading));
+                arrows.push((Rectangle { centre: at, width, height }, flight.heading));
             }
 
-            // The invisible element.
+            // Update the element before the picture, because the sprite is painted from it.
             let is_selected = selected == Some(flight.id);
-            let is_unpainted = shown.sprite.is_none();
-            let has_new_shape = shown.reshape(shape);
-            let has_new_state = shown.mark(flight.motion, is_selected);
-            let has_changed = is_unpainted || has_new_shape || has_new_state;
-            let is_target =
-                are_all_targets || (are_labels_targets && has_label) || flight.motion != Motion::Flying;
-            let follows_picture = is_target && (may_be_pressed || batch == Some(slot / BATCH));
-            if has_changed || !is_playing || is_selected || follows_picture {
+            let has_changed = update_element(shown, shape, flight.motion, is_selected);
+            if has_changed || !is_playing || is_selected || targets.must_move(slot, flight.motion, has_label)
+            {
                 shown.place(at, scale);
             }
 
-            // The picture on the canvas.
+            // A lost message has only its element, and no picture.
             if flight.motion == Motion::Lost {
                 continue;
             }
@@ -204,6 +166,7 @@ impl Animation {
             if is_playing && has_label {
                 canvas.draw_trail(geometry, sprite, at, flight.heading, hue);
             }
+            // On a canvas, later drawings cover earlier ones. So only plain marks are drawn now, and the rest waits.
             if is_selected || flight.motion == Motion::Held {
                 on_top.push((sprite.clone(), at));
             } else if has_label {
@@ -214,12 +177,35 @@ impl Animation {
                 canvas.draw(sprite, at);
             }
         }
+        // The arrows are placed last, so that they can avoid every label.
         if let Some(canvas) = &self.canvas {
-            for (message, heading) in stopped {
-                canvas.draw_arrow(labels.place_arrow(message, heading, ARROW_SIZE * scale), heading);
+            for (message, heading) in arrows {
+                canvas.draw_arrow(placer.labels.place_arrow(message, heading, ARROW_SIZE * scale), heading);
             }
         }
         self.draw_upper_layers(&pills, &on_top);
+    }
+
+    fn targets(&self, layer: &Element) -> Targets {
+        Targets {
+            includes_all: self.parts.has(Part::Laboratory),
+            includes_labels: self.is_lesson && self.parts.has(Part::MessageActions),
+            may_be_pressed: self.has_touch || layer.matches(".stage-svg:hover *").unwrap_or(true),
+            due_batch: self.due_batch(),
+        }
+    }
+
+    fn placer(&self, geometry: &Geometry, is_playing: bool) -> Placer {
+        let with_words = self.shown.iter().filter_map(|shown| shown.style.as_ref()?.words.as_ref()).count();
+        let mut labels = Labels::new(geometry, self.taken.get_value());
+        labels.keep_clear(&self.kept_clear);
+        Placer {
+            labels,
+            vocabulary: self.vocabulary(),
+            scale: geometry.text_scale(),
+            is_playing,
+            is_crowded: with_words > LABELS_MAX,
+        }
     }
 
     fn vocabulary(&self) -> Vocabulary {
@@ -334,6 +320,93 @@ impl Animation {
         }
         self.layer.clone()
     }
+}
+
+/// The messages that the user can press while the run plays. It must agree with `style/stage/messages.css`.
+///
+/// Moving an element makes the browser lay out and paint the page, so only these elements follow their pictures.
+struct Targets {
+    includes_all: bool,
+    includes_labels: bool,
+    /// Whether a press can come at any moment. If not, the elements move in batches.
+    may_be_pressed: bool,
+    due_batch: Option<usize>,
+}
+
+impl Targets {
+    /// Whether the element in this slot must follow its picture in this frame.
+    fn must_move(&self, slot: usize, motion: Motion, has_label: bool) -> bool {
+        let is_target = self.includes_all || (self.includes_labels && has_label) || motion != Motion::Flying;
+        is_target && (self.may_be_pressed || self.due_batch == Some(slot / BATCH))
+    }
+}
+
+/// Chooses the shape and the position of each message in one frame.
+struct Placer {
+    labels: Labels,
+    vocabulary: Vocabulary,
+    scale: f64,
+    is_playing: bool,
+    /// Whether too many messages have words for any of them to get a new label.
+    is_crowded: bool,
+}
+
+impl Placer {
+    /// Returns the message's label and its position, or `None` if the message is drawn as a mark.
+    fn label(
+        &mut self,
+        flight: &PlacedFlight,
+        shown: &MessageElement,
+        style: &MessageStyle,
+    ) -> Option<(MessageShape, Point)> {
+        // A message to a server that is down has no label.
+        if flight.is_quiet {
+            return None;
+        }
+        // A moving message keeps its label, or stays without one, so that it does not flicker.
+        if self.is_playing
+            && let Some(has_label) = shown.has_label
+        {
+            if !has_label {
+                return None;
+            }
+            let pill = shown.shape.as_ref()?;
+            let at = self.labels.place(flight, size_of_shape(pill, self.scale), self.is_playing)?;
+            return Some((pill.clone(), at));
+        }
+        // Measuring the words of hundreds of messages would slow down every frame.
+        if self.is_crowded {
+            return None;
+        }
+        // The longest wording that fits wins.
+        style.pills(self.vocabulary).into_iter().find_map(|pill| {
+            let size = size_of_shape(&pill, self.scale);
+            let at = place_label(&mut self.labels, flight, style, size, self.is_playing)?;
+            Some((pill, at))
+        })
+    }
+
+    /// Returns the message's mark and its position. A moving mark stays on its path: dodging would make it jump.
+    fn mark(&self, flight: &PlacedFlight, style: &MessageStyle) -> (MessageShape, Point) {
+        if self.is_playing {
+            return (style.shape.clone(), flight.at);
+        }
+        let diameter = 2.0 * reach(&style.shape) * self.scale;
+        (style.shape.clone(), self.labels.place_mark(flight, diameter))
+    }
+}
+
+/// Gives the element its shape and its state. Returns whether either has changed, or its picture is not painted yet.
+fn update_element(
+    shown: &mut MessageElement,
+    shape: MessageShape,
+    motion: Motion,
+    is_selected: bool,
+) -> bool {
+    let is_unpainted = shown.sprite.is_none();
+    let has_new_shape = shown.reshape(shape);
+    let has_new_state = shown.mark(motion, is_selected);
+    is_unpainted || has_new_shape || has_new_state
 }
 
 /// Reserves a place for a new label of this size, if there is room for it.

@@ -152,7 +152,8 @@ fn Lane(
     let cross_transform = move || {
         format!("translate({:.1} 0) rotate({:.2})", segment.read().from.distance(cross_position()), -angle())
     };
-    // Each lane draws half of a single line. An arrow goes all the way.
+    // If both directions are alike, the link is one line, and each lane draws half of it. If only one is cut, each lane
+    // is an arrow of full length.
     let line = move || match cuts.get() {
         Cuts::One => format!("M{SHAFT_START_GAP:.0} 0H{:.1}", length() - SHAFT_END_GAP),
         _ => format!("M{:.1} 0H0", length() / 2.0),
@@ -193,7 +194,7 @@ fn Lane(
             inspect(Selection::Link { from, to });
         }
     };
-    // Without `-1`, Chromium makes a stop of every SVG element that listens for the focus.
+    // Without `-1`, Chromium makes a tab stop of every SVG element that listens for the focus.
     let tab_index = move || if shared.shows(Part::Cuts) && focused.get() == (from, to) { "0" } else { "-1" };
     view! {
         <g

@@ -253,6 +253,7 @@ fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<G
     let has_middle = move || word.read().is_some() && !has_value.get();
     let has_last = move || has_role_below() || term.read().is_some();
     let font = move || geometry.read().node_font();
+    // SVG text does not wrap, so a long line is narrowed to fit into the node.
     let middle_scale = move || word.get().map(|word| format!("{:.2} 1", role_scale(word, font())));
     let dot = move || term.read().is_some().then_some(" · ");
     let last_scale = move || {

@@ -11,6 +11,8 @@ use crate::{t, tr};
 
 /// Returns the question of a check, the values that the receiver has compared, and the outcome if this check decides.
 pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> Words {
+    // A request goes from the candidate to the voter, and its reply goes back. The two checks of a request that are
+    // not listed here do not use these names.
     let is_request = matches!(check, VoteCheck::MayVote { .. } | VoteCheck::UpToDate { .. });
     let (candidate, voter) = if is_request { (sender, receiver) } else { (receiver, sender) };
     match *check {
