@@ -104,7 +104,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
     });
 }
 
-/// The whole page. Its components word their labels once, so it makes them anew for another language.
+/// The whole page. Its components word their labels once, so it rebuilds them for another language.
 ///
 /// While the page waits for the first events of a real cluster, it shows only that it is connecting. If the node wants
 /// a token first, the panels appear anyway, because the dialog for the token is one of them.
@@ -251,7 +251,7 @@ fn Run(description: Memo<String>) -> impl IntoView {
     }
 }
 
-/// Keeps the view on the screen (Play, Learn or the laboratory) equal to that of the session.
+/// Keeps the view on the screen (Play, Learn or the laboratory) equal to the session's view.
 ///
 /// The laboratory has no layout for projectors, so Play takes its place there, except for a message log. If the user
 /// has left that layout to visit the laboratory, it returns afterwards.

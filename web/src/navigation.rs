@@ -115,7 +115,7 @@ impl Navigation {
         }
         let mut is_saved = false;
         for msg in msgs {
-            // After the first such message, the run may no longer be that of the entry.
+            // After the first such message, the run may no longer belong to the entry.
             if !is_saved && msg.may_replace_run() {
                 self.save(session);
                 is_saved = true;
@@ -152,7 +152,7 @@ impl Navigation {
             return;
         }
         // If the session keeps the old run for the user to return to, Back should lead there too. But the run that a
-        // cluster replaces already has the entry before that of the cluster.
+        // cluster replaces already has the entry before the cluster's entry.
         let keeps_old_run =
             session.player.previous_run_id() == Some(old_run_id) && entry.subject != Subject::Cluster;
         if keeps_old_run || entry.has_switched_view || Subject::of(session) != entry.subject {

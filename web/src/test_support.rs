@@ -102,7 +102,7 @@ impl Drop for Mounted {
     }
 }
 
-/// Sends an event that bubbles and can be prevented, as those of a user. In web-sys, the parameters of the constructors
+/// Sends an event that bubbles and can be prevented, like a real one. In web-sys, the parameters of the constructors
 /// need features that the page does not use.
 fn dispatch(element: &Element, class: &str, name: &str, fields: &[(&str, JsValue)]) {
     let init = Object::new();

@@ -31,7 +31,7 @@ pub(crate) fn add_wasm(tag: &Tag, folder: &Path, program: &Path, effort: Effort)
     let script = cache.join(format!("{PROGRAM}.js"));
     let wasm = cache.join(format!("{PROGRAM}_bg.wasm"));
 
-    // The options of wasm-opt are in the tag. Those of wasm-bindgen are in this file, and its version in Cargo.lock.
+    // The options of wasm-opt are in the tag. wasm-bindgen's options are in this file, and its version in Cargo.lock.
     let program_hash = fingerprint(&fs::read(program)?);
     let source_hash = fingerprint(include_bytes!("bindings.rs"));
     let versions_hash = fingerprint(include_bytes!("../Cargo.lock"));
@@ -107,7 +107,7 @@ mod tests {
     fn an_old_or_broken_wasm_opt_is_not_used() {
         assert!(is_recent("wasm-opt version 132 (version_132)\n"));
         assert!(is_recent("wasm-opt version 140\n"));
-        // That of Debian 12.
+        // The version in Debian 12.
         assert!(!is_recent("wasm-opt version 108\n"));
         assert!(!is_recent(""));
     }

@@ -1,4 +1,4 @@
-//! Finds and changes elements of `index.html`. This is no general HTML parser: it assumes that no attribute has a `>`
+//! Finds and changes elements of `index.html`. This is not a full HTML parser: it assumes that no attribute has a `>`
 //! in its value, which is true for that file.
 
 use std::ops::Range;

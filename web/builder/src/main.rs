@@ -57,7 +57,7 @@ fn main() -> Result<()> {
         ["local"] => build::build_local(&root()).map(drop),
         #[cfg(feature = "build")]
         ["serve", port] => {
-            let Ok(port) = port.parse() else { bail!("{port} is no port") };
+            let Ok(port) = port.parse() else { bail!("{port} is not a port number") };
             let server = serve::listen(port)?;
             serve::serve(&server, &build::build_local(&root())?)
         }

@@ -18,7 +18,7 @@ pub(crate) fn serve(server: &Server, folder: &Path) -> Result<()> {
     println!("the page is at http://{} (Ctrl+C ends this)", server.server_addr());
     loop {
         let request = server.recv()?;
-        // The browser may have closed the connection, which is no error.
+        // The browser may have closed the connection, which is not an error.
         let _ = match open(folder, request.url()) {
             Some(response) => request.respond(response),
             None => request.respond(Response::from_string("not found").with_status_code(404)),

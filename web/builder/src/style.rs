@@ -9,7 +9,7 @@ use crate::html::insert_at;
 
 /// The comment in `index.html` that marks the place of the link.
 const MARKER: &str = "<!-- The style sheet comes here";
-/// The sheets on which those of the panels build, and those that override them. Between equally specific rules, the
+/// The sheets that the panels' sheets build on, and those that override them. Between equally specific rules, the
 /// later one wins.
 const FIRST: [&str; 4] = ["tokens.css", "base.css", "layout.css", "parts.css"];
 const LAST: [&str; 4] = ["phone.css", "embed.css", "projector.css", "handout.css"];
@@ -33,7 +33,7 @@ pub(crate) fn on_basic_style(root: &Path, rules: &str) -> Result<String> {
     with_layouts(&compact(&(css + rules)))
 }
 
-/// Returns the rules of all sheets in this folder. Those of the panels come in alphabetical order.
+/// Returns the rules of all sheets in this folder. The panels' sheets come in alphabetical order.
 fn joined(style: &Path) -> Result<String> {
     let first = FIRST.map(|name| style.join(name));
     let last = LAST.map(|name| style.join(name));

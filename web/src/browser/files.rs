@@ -69,7 +69,7 @@ fn check_size(bytes: u64) -> Result<(), String> {
     ))
 }
 
-/// Decodes a file, or says why it is no text. It must be UTF-8; only a message log may also be UTF-16.
+/// Decodes a file, or says why it is not text. It must be UTF-8; only a message log may also be UTF-16.
 fn text_of(bytes: &[u8]) -> Result<String, String> {
     // PowerShell writes the output of a program in UTF-16.
     if let Some(utf16) = Utf16::detect(bytes) {

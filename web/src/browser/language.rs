@@ -105,7 +105,7 @@ fn read_once(tag: &str, text: &str) -> Option<&'static Catalogue> {
     CATALOGUES.with_borrow_mut(|read| *read.entry(tag.to_owned()).or_insert_with(|| Catalogue::read(text)))
 }
 
-/// Makes all new words those of this language, and tells the browser.
+/// Uses this language for all text from now on, and tells the browser.
 pub fn set_language(tag: &str, catalogue: Option<&'static Catalogue>) {
     i18n::set_catalogue(catalogue);
     TAG.set(tag.to_owned());

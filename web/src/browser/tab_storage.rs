@@ -3,7 +3,7 @@
 
 use super::Storage;
 
-/// How the names of bookmarks begin. The id of the entry follows, which sorts after those of earlier entries.
+/// How the names of bookmarks begin. The id of the entry follows, which sorts after the ids of earlier entries.
 const BOOKMARK: &str = "bookmark.";
 /// Maximum number of bookmarks. Chrome and Firefox keep as many history entries.
 const BOOKMARKS_MAX: usize = 50;

@@ -50,8 +50,8 @@ impl OpenDrawer {
     }
 }
 
-/// The buttons that open and close the two drawers. That of the form is highlighted while a lesson introduces a part of
-/// the form.
+/// The buttons that open and close the two drawers. The form's button is highlighted while a lesson introduces
+/// a part of the form.
 #[component]
 pub fn DrawerButtons(open: OpenDrawer) -> impl IntoView {
     let shared = use_shared();

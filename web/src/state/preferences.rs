@@ -241,7 +241,7 @@ impl Preferences {
         effect(move || store("letters", if self.letters.get() { "on" } else { OFF }));
         effect(move || {
             let step = step_of(self.speed.get());
-            // A scenario brings its own speed, which is no preference of the user.
+            // A scenario brings its own speed, which is not the user's preference.
             if self.free_play.get_untracked() {
                 store("speed", &step.to_string());
             }

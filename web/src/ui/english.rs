@@ -13,7 +13,7 @@ use crate::browser;
 #[derive(Clone, Copy, PartialEq)]
 struct StaysEnglish(bool);
 
-/// Makes all words inside English, also those of shared components, and those that a memo or a closure makes later.
+/// Makes all words inside English, also in shared components, and those that a memo or a closure makes later.
 /// Only a memo from outside keeps the page's language. The outermost element needs `lang="en"`.
 #[component]
 pub fn InEnglish(children: Children) -> impl IntoView {

@@ -30,7 +30,7 @@ pub fn is_on_backdrop(event: &MouseEvent) -> bool {
     event.target() == event.current_target()
 }
 
-/// A dialog that is open while `open` is true. Its content is created anew each time it opens.
+/// A dialog that is open while `open` is true. Its content is rebuilt each time it opens.
 #[component]
 pub fn Modal(
     /// The id of the dialog.

@@ -49,7 +49,7 @@ pub fn around(message: &'static str, element: impl IntoView + 'static) -> AnyVie
     (before, element, after).into_any()
 }
 
-/// The bytes of a literal, or those of a term and its definition.
+/// The bytes of a literal, or of a term and its definition.
 type Mark = (Range<usize>, Option<&'static Definition>);
 
 /// Returns where a text has literals (names, keys, values and code), and where it first uses each term of the glossary,
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[wasm_bindgen_test]
-    fn keys_and_values_are_no_terms() {
+    fn keys_and_values_are_not_terms() {
         assert_eq!(
             found("Set “log” to “a term”, leader = x, in the log"),
             [("“log”", None), ("“a term”", None), ("leader = x", None), ("log", Some("log"))]

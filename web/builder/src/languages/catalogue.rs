@@ -100,7 +100,7 @@ pub(super) fn is_begun(entry: &POEntry) -> bool {
 /// Accepts a tag of BCP 47 in its usual case, also with the underscore of gettext.
 pub(super) fn tag_of(name: &str) -> Result<String> {
     let tag = name.replace('_', "-");
-    // The shape of `zh-Hans` is `aa-Aaaa`, and that of `es-419` is `aa-000`.
+    // The shape of `zh-Hans` is `aa-Aaaa`, and the shape of `es-419` is `aa-000`.
     let shape = tag
         .replace(|character: char| character.is_ascii_lowercase(), "a")
         .replace(|character: char| character.is_ascii_uppercase(), "A")
@@ -108,7 +108,7 @@ pub(super) fn tag_of(name: &str) -> Result<String> {
     let mut parts = shape.split('-');
     let is_tag =
         matches!(parts.next(), Some("aa" | "aaa")) && parts.all(|part| matches!(part, "Aaaa" | "AA" | "000"));
-    ensure!(is_tag, "{name:?} is no language tag: use one such as de, pt-BR or zh-Hans");
+    ensure!(is_tag, "{name:?} is not a language tag: use one such as de, pt-BR or zh-Hans");
     ensure!(tag != "en", "English needs no catalogue: change its words in the source");
     Ok(tag)
 }
@@ -128,7 +128,7 @@ fn parse_po(text: &str) -> Result<POFile> {
         ensure!(is_quoted, "line {number}: put the text between two straight quotation marks: {line}");
     }
     match panic::catch_unwind(|| rspolib::pofile(text)) {
-        Ok(file) => file.context("it does not parse: mend this place, or the lines before it"),
+        Ok(file) => file.context("it does not parse: fix this place, or the lines before it"),
         Err(_) => bail!(
             "a line is out of place: each message is comments, msgctxt, msgid and msgstr, in that order"
         ),
@@ -142,10 +142,7 @@ fn check(entry: &POEntry, plurals: &Plurals) -> Result<()> {
     }
     let expected = if entry.msgid_plural.is_some() { plurals.count } else { 1 };
     let found = entry.msgstr.iter().chain(&entry.msgstr_plural).count();
-    ensure!(
-        found == expected,
-        "it has {found} forms: give it {expected}, or mend Plural-Forms in the header"
-    );
+    ensure!(found == expected, "it has {found} forms: give it {expected}, or fix Plural-Forms in the header");
     let in_singular = placeholders(&entry.msgid);
     let in_plural = placeholders(entry.msgid_plural.as_ref().unwrap_or(&entry.msgid));
     let allowed = &in_singular | &in_plural;

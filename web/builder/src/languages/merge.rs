@@ -9,7 +9,7 @@ const SIMILARITY_MIN: f64 = 0.5;
 /// With this flag, translators' tools check the names in braces.
 const FORMAT_FLAG: &str = "python-brace-format";
 
-/// An old entry whose English resembles that of a message.
+/// An old entry whose English resembles a message.
 struct Candidate {
     similarity: f64,
     old_index: usize,
@@ -19,7 +19,7 @@ struct Candidate {
 /// Returns the messages with their translations. Translations whose English is gone follow as obsolete ones.
 ///
 /// Each message first takes the old entry with the same English and context. The remaining translations then go to the
-/// most similar of the remaining messages: that of "Stop the server" goes to "Stop this server", and becomes fuzzy.
+/// most similar of the remaining messages: "Stop this server" inherits from "Stop the server", and becomes fuzzy.
 pub(super) fn merge(messages: &[POEntry], mut old: Vec<POEntry>, plural_forms: usize) -> Vec<POEntry> {
     let mut earlier = Vec::new();
     for message in messages {

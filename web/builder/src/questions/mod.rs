@@ -1,7 +1,7 @@
 //! Writes a page for each common question, and their list, in each language. Search engines and chat programs can read
 //! these pages, and a reader need not wait for the program.
 //!
-//! Their addresses are promised. `web/presenter/src/links/address.rs` and `web/offline/sw.js` know them too.
+//! Their addresses must not change. `web/presenter/src/links/address.rs` and `web/offline/sw.js` know them too.
 
 mod content;
 mod page;

@@ -76,7 +76,7 @@ pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> S
     }
 }
 
-/// Returns a sentence for a screen reader, to follow that of [`news()`]. It names the entries that other users see
+/// Returns a sentence for a screen reader, to be read after [`news()`]. It names the entries that other users see
 /// drawn at the log.
 pub fn news_details(news: &LogNews) -> Option<String> {
     // `log_end` suits any entry: "entry 17 of term 3".

@@ -2,7 +2,7 @@
 //! notices about opened files and links, and reasons for refusals. A file has the tags and the sentences of one subject.
 //! The sentences of a single panel are in its folder, and a short one with a single use stands where it is used.
 //!
-//! The terms are those of the Raft paper. A sentence names its subject and the values behind it. The rule behind it
+//! The terms come from the Raft paper. A sentence names its subject and the values behind it. The rule behind it
 //! comes from [`Fact::clause`](mini_raft_core::raft::Fact::clause). This module only words things: it makes no
 //! decisions about the run.
 

@@ -52,7 +52,7 @@ impl Names {
         named
     }
 
-    /// Whether the names are those of a message log.
+    /// Whether the names come from a message log.
     pub fn are_from_message_log(&self) -> bool {
         self.of_log.is_some()
     }

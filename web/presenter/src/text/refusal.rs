@@ -36,7 +36,7 @@ pub(super) fn of_transfer(why: TransferFailure) -> String {
     }
 }
 
-/// Translates why the simulator cannot do a command. The core's errors are promised as strings, so this is the one
+/// Translates why the simulator cannot do a command. The stable API returns errors as strings, so this is the one
 /// place that compares the page's words: it looks for the sentence that reads the same. Any other reason stays English.
 pub fn of_command(english: &str) -> String {
     // Traces keep their words, and the page says what its stage shows.

@@ -1,5 +1,5 @@
 //! The words for a server that are not about votes or copies: its state, its data, its crown, and its part in a broken
-//! promise.
+//! guarantee.
 
 use mini_raft_core::check::Property;
 use mini_raft_core::raft::NodeId;

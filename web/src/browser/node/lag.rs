@@ -14,7 +14,7 @@ pub(super) struct Lag {
 
 impl Lag {
     /// Takes the lines of a message, and the time on the browser's clock. Returns whether the message is too late. The
-    /// measurement then begins anew.
+    /// measurement then starts again.
     pub(super) fn is_too_late(&mut self, lines: &str, now_ms: i64) -> bool {
         self.began_ms = began_ms(lines).unwrap_or(self.began_ms);
         let Some(sent_us) = sent_us(lines) else { return false };
@@ -60,7 +60,7 @@ mod tests {
             assert!(!lag.is_too_late(&message(1_000), zero_ms + 1_100));
             assert!(!lag.is_too_late(&message(2_000), zero_ms + 5_100));
             assert!(lag.is_too_late(&message(3_000), zero_ms + 6_101));
-            assert!(!lag.is_too_late(&message(4_000), zero_ms + 9_000), "the measurement begins anew");
+            assert!(!lag.is_too_late(&message(4_000), zero_ms + 9_000), "the measurement starts again");
         }
     }
 

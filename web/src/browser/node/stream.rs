@@ -62,14 +62,14 @@ impl Connection {
         self.replace_source(Some(source));
     }
 
-    /// A closed source sends no more events, so all events are those of the latest one.
+    /// A closed source sends no more events, so all events come from the latest one.
     fn replace_source(self, source: Option<EventSource>) {
         if let Some(before) = std::mem::replace(&mut self.stream.write_value().source, source) {
             before.close();
         }
     }
 
-    /// Passes the lines of one message of the stream on to the session. Opens the stream anew if the page has fallen
+    /// Passes the lines of one message of the stream on to the session. Reopens the stream if the page has fallen
     /// behind, and closes it if a hidden page has collected too many messages.
     fn receive(self, message: &MessageEvent) {
         let lines = message.data().as_string().unwrap_or_default();

@@ -1,7 +1,7 @@
 //! The caption under the stage: one true statement at a time about what happens, why, and what the cluster waits for.
 //!
 //! The analysis of the run has the statements, the `narrator` chooses one, and `text::statement` words it. The caption
-//! is no live region, because screen readers already hear the same events from the presenter's `speech`. They hear
+//! is not a live region, because screen readers already hear the same events from the presenter's `speech`. They hear
 //! from the caption only that the cluster is stuck, and the story of a common question.
 
 use gloo_timers::callback::Timeout;

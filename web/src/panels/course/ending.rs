@@ -1,4 +1,4 @@
-//! The last page of the essentials, and that of the course: what the student knows now, and where to go from here.
+//! The last pages of the essentials and of the course: what the student knows now, and where to go from here.
 
 use leptos::prelude::*;
 use mini_raft_course::syllabus::LAST_ESSENTIAL;

@@ -25,7 +25,7 @@ const DRAG_PX: f64 = 4.0;
 pub(super) struct PointerState {
     /// Where the pointer went down, and the end of the span in view at that moment.
     pressed: Option<(Point, u64)>,
-    /// Whether the pointer has moved since then. If so, releasing it is no click.
+    /// Whether the pointer has moved since then. If so, releasing it is not a click.
     has_dragged: bool,
     pinch: Pinch,
 }

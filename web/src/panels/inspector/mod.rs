@@ -43,7 +43,7 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     let heading = Memo::new(move |_| view.read().heading.clone());
     let forecast = Memo::new(move |_| view.read().forecast.clone());
     let link = Memo::new(move |_| view.read().link.map(|link| (link.from, link.to)));
-    // The buttons for both directions are built anew only when another link is selected.
+    // The buttons for both directions are rebuilt only when another link is selected.
     let first_direction = Memo::new(move |_| view.read().directions.first().map(|link| (link.from, link.to)));
     view! {
         <div class="inspector" data-hue=move || view.read().term.and_then(hue)>

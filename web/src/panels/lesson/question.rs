@@ -19,7 +19,7 @@ use crate::ui::{Terms, glossary_tooltip, sentence};
 pub(super) const FORM: &str = "lesson-question";
 
 /// The answer that the student has marked or typed but not sent, with the link to its question. It is a context outside
-/// the panels, because a change of language mounts them anew.
+/// the panels, because a change of language mounts them again.
 #[derive(Clone, Copy, Default)]
 pub struct UnsentAnswer(StoredValue<(String, Vec<AnswerPart>)>);
 

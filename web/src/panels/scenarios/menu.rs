@@ -46,7 +46,7 @@ pub fn ScenarioMenu() -> impl IntoView {
     }
 }
 
-/// Groups the scenarios by the question that they answer. `names` has those of the library in its order, and then that
+/// Groups the scenarios by the question that they answer. `names` has the library's names in order, and then the name
 /// of a scenario that was opened from outside, which gets a last group of its own.
 fn groups(names: &[String]) -> Vec<MenuGroup> {
     let library = library();

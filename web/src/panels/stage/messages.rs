@@ -101,7 +101,7 @@ impl MessageElement {
         }
     }
 
-    /// Makes this element, which may have been that of another message, stand for the message with this id.
+    /// Makes this element, which may have shown another message, stand for the message with this id.
     pub(super) fn show(&mut self, id: u64, style: MessageStyle) {
         self.id = id;
         self.has_label = None;

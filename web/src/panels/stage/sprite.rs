@@ -19,7 +19,7 @@ pub(super) struct Surface {
 }
 
 impl Surface {
-    /// Returns `None` if the element is no canvas, or the browser provides no drawing context.
+    /// Returns `None` if the element is not a canvas, or the browser provides no drawing context.
     pub(super) fn of(element: Element) -> Option<Surface> {
         let element: HtmlCanvasElement = element.dyn_into().ok()?;
         let context = element.get_context("2d").ok()??.dyn_into().ok()?;

@@ -24,7 +24,7 @@ async fn a_wrong_seed_is_refused_with_a_message() {
         assert_eq!(mounted.dispatcher.take(), [], "{wrong}");
         assert_eq!(attribute(&field, "aria-invalid"), "true", "{wrong}");
         assert!(field.validation_message().is_ok_and(|message| message.contains("whole number")), "{wrong}");
-        assert_eq!(field.value(), wrong, "it can be mended");
+        assert_eq!(field.value(), wrong, "it can be corrected");
     }
     field.set_value(" 18446744073709551615 ");
     mounted.send("input", "input");

@@ -38,7 +38,7 @@ pub(super) fn prose(source: &str) -> Result<Vec<POEntry>> {
 }
 
 /// Adds the prose in `value` to `messages`. The value stands under `key`, in an object that stands under `parent`.
-/// `title` is that of the lesson or the question to which it belongs.
+/// `title` names the lesson or the question to which it belongs.
 fn collect(value: &Value, title: &str, parent: &str, key: &str, messages: &mut Vec<POEntry>) -> Result<()> {
     match value {
         Value::Array(items) => {

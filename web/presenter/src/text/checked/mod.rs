@@ -50,7 +50,7 @@ impl Sign {
     }
 }
 
-/// Puts a receiver's checks into words. The outcome is that of the line that has decided.
+/// Puts a receiver's checks into words. The outcome comes from the deciding line.
 pub fn checklist(checked: ReceiverChecks) -> Checklist {
     let sender = labels::endpoint(&checked.sender);
     let receiver = labels::endpoint(&checked.receiver);
