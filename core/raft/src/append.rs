@@ -70,7 +70,7 @@ impl<R: Rules> Node<R> {
     fn matches_at(&self, prev_log: EntryId) -> bool {
         prev_log.index < self.log.snapshot_id().index
             || self.log.holds(prev_log)
-            || (!self.rules.keeps(Rule::PrevLogChecked) && prev_log.index <= self.log.last().index)
+            || self.broken_matches_any_term(prev_log.index)
     }
 
     /// Adds the leader's entries to the log (Figure 2, AppendEntries 3 and 4). Returns how many of them are new.
@@ -86,7 +86,7 @@ impl<R: Rules> Node<R> {
     fn merge(&mut self, prev_log: EntryId, entries: &Arc<[Entry]>, out: &mut Output) -> u64 {
         let snapshot_index = self.log.snapshot_id().index;
         if !self.rules.keeps(Rule::MatchingKept) {
-            self.truncate(prev_log.index.max(self.commit_index).next(), out);
+            self.broken_truncate_after(prev_log.index, out);
         }
         // Skip the entries that the snapshot or the log has already.
         let mut first_new = entries
@@ -102,9 +102,7 @@ impl<R: Rules> Node<R> {
                 self.note(out, || Fact::ConflictRemoved { ours, theirs: theirs.id(), last });
                 self.truncate(ours.index, out);
             } else {
-                // Without the rule, the conflicting entries stay, and only those beyond the end of the log are
-                // added.
-                first_new = entries.iter().take_while(|entry| entry.index <= self.log.last().index).count();
+                first_new = self.broken_skip_conflicts(entries);
             }
         }
         // If all entries are new, the log shares them with the message. Otherwise, the new ones are copied.
@@ -117,7 +115,7 @@ impl<R: Rules> Node<R> {
         count
     }
 
-    fn truncate(&mut self, from: Index, out: &mut Output) {
+    pub(crate) fn truncate(&mut self, from: Index, out: &mut Output) {
         if from <= self.log.last().index {
             self.truncate_log(from, out);
             self.durability.stage_truncation(from);
@@ -136,7 +134,9 @@ impl<R: Rules> Node<R> {
         let verified = if self.rules.keeps(Rule::MatchIsCompared) { verified } else { self.log.last().index };
         if !self.rules.keeps(Rule::AckAfterSync) {
             self.send(leader, self.success_reply(round, verified), out);
-        } else if is_heartbeat && !self.durability.hard_state_is_pending() {
+            return;
+        }
+        if is_heartbeat && !self.durability.hard_state_is_pending() {
             // A slow disk must not silence a follower, so it acknowledges at once what is durable so far.
             let durable = verified.min(self.durable_index());
             self.send(leader, self.success_reply(round, durable), out);

@@ -122,9 +122,6 @@ impl<R: Rules> Node<R> {
 
     /// Returns the number of voters by which a commit may miss a majority: 0, unless a rule is left out.
     fn commit_slack(&self) -> usize {
-        let counts_although_removed = !self.rules.keeps(Rule::RemovedLeaderNotCounted)
-            && !self.configuration().is_joint()
-            && !self.configuration().is_voter(self.config.id);
-        self.quorum_slack(Rule::CommitMajority) + usize::from(counts_although_removed)
+        self.quorum_slack(Rule::CommitMajority) + usize::from(self.broken_counts_removed_leader())
     }
 }

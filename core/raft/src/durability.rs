@@ -49,10 +49,8 @@ impl<R: Rules> Node<R> {
     /// Requests this step's write. The staged messages then wait for the last write under way, or leave if there is
     /// none.
     fn flush_staged(&mut self, out: &mut Output) {
-        // Without `Rule::TermBeforeEntries`, a term that comes with entries is written only with the next term or vote.
-        let staged = &mut self.durability.staged;
-        if staged.entries.is_some() && !self.rules.keeps(Rule::TermBeforeEntries) {
-            staged.hard_state = false;
+        if !self.rules.keeps(Rule::TermBeforeEntries) {
+            self.broken_skip_term_write();
         }
         if let Some(write) = self.durability.take_write(self.hard_state) {
             out.writes.push(write);
@@ -71,27 +69,24 @@ impl<R: Rules> Node<R> {
 
     /// Records that all writes up to `id` are on stable storage, and sends the messages that waited for them.
     pub(crate) fn write_done(&mut self, id: WriteId, out: &mut Output) {
-        let by_id = self.rules.keeps(Rule::WriteMatchedById);
-        let Durability { pending, index, .. } = &mut self.durability;
-        let done = pending.partition_point(|write| write.id <= id);
-        for write in pending.drain(..done) {
-            let durable = if by_id { write.last_index } else { write.written_to.min(self.log.last().index) };
-            *index = durable.max(*index);
+        if !self.rules.keeps(Rule::WriteMatchedById) {
+            self.broken_write_done(id, out);
+            return;
         }
-        let durable_index = *index;
+        self.durability.complete_up_to(id);
+        self.release_up_to(id, out);
+        // A leader's own copy counts only now, and may complete a majority.
+        self.advance_commit(out);
+    }
+
+    /// Sends the messages and counts the votes that waited for the writes up to `id`.
+    #[inline]
+    fn release_up_to(&mut self, id: WriteId, out: &mut Output) {
         // Taking the list loses nothing: only `flush` adds to it, at the end of the step.
         let mut held = std::mem::take(&mut self.durability.held);
         let ready = held.partition_point(|(waits_for, _)| *waits_for <= id);
         self.release_held(held.drain(..ready), out);
-        if !by_id {
-            // Without the rule, an acknowledgement also leaves when an older write has reached its index.
-            let too_early = held.extract_if(.., |(_, waiting)| {
-                waiting.acknowledges().is_some_and(|index| index <= durable_index)
-            });
-            self.release_held(too_early, out);
-        }
         self.durability.held = held;
-        self.advance_commit(out);
     }
 
     fn release_held(&mut self, held: impl Iterator<Item = (WriteId, Held)>, out: &mut Output) {
@@ -150,7 +145,7 @@ struct PendingWrite {
     /// The index up to which the log is on stable storage once this write is complete. It is lowered if the log is
     /// truncated meanwhile.
     last_index: Index,
-    /// The last index that was written, even if the log was truncated since.
+    /// The last index that was written, even if the log was truncated since. Only `broken_write_done` reads it.
     written_to: Index,
     /// Whether the write includes a term or a vote.
     hard_state: bool,
@@ -160,19 +155,6 @@ struct PendingWrite {
 enum Held {
     Message(Message),
     OwnVote(Term),
-}
-
-impl Held {
-    /// Returns the index up to which this message acknowledges entries, if it does.
-    fn acknowledges(&self) -> Option<Index> {
-        match self {
-            Held::Message(Message { body: Body::AppendEntriesReply(reply), .. }) => match reply.outcome {
-                AppendOutcome::Success { match_index } => Some(match_index),
-                _ => None,
-            },
-            _ => None,
-        }
-    }
 }
 
 impl Durability {
@@ -242,6 +224,15 @@ impl Durability {
         }
     }
 
+    /// Ends the writes up to `id`, and counts their entries as durable.
+    #[inline]
+    fn complete_up_to(&mut self, id: WriteId) {
+        let done = self.pending.partition_point(|write| write.id <= id);
+        for write in self.pending.drain(..done) {
+            self.index = self.index.max(write.last_index);
+        }
+    }
+
     /// Returns the write of this step, or `None` if there is nothing to write.
     fn take_write(&mut self, hard_state: HardState) -> Option<Write> {
         if self.staged.writes_nothing() {
@@ -266,5 +257,54 @@ impl Durability {
             hard_state: write.hard_state.is_some(),
         });
         Some(write)
+    }
+}
+
+// The rest of this file is deliberately wrong Raft, like `broken.rs`. It is here because it needs private fields.
+impl<R: Rules> Node<R> {
+    /// Without [`Rule::TermBeforeEntries`]: a term that comes with entries is written only with the next term or vote.
+    #[cold]
+    fn broken_skip_term_write(&mut self) {
+        if self.durability.appends_in_this_step() {
+            self.durability.staged.hard_state = false;
+        }
+    }
+
+    /// Without [`Rule::WriteMatchedById`]: trusts the index that a write reached, even if the entry there has been
+    /// replaced since.
+    ///
+    /// For example, write 1 stores `3@1`, and write 2 replaces it with `3@2`. When write 1 completes, this acknowledges
+    /// index 3, although `3@2` is not on disk yet.
+    #[cold]
+    fn broken_write_done(&mut self, id: WriteId, out: &mut Output) {
+        let Durability { pending, index, .. } = &mut self.durability;
+        let done = pending.partition_point(|write| write.id <= id);
+        for write in pending.drain(..done) {
+            let reached = write.written_to.min(self.log.last().index);
+            *index = reached.max(*index);
+        }
+        let durable_index = *index;
+        self.release_up_to(id, out);
+        // Acknowledgements that wait for a later write leave too, if an older write has reached their index.
+        let mut held = std::mem::take(&mut self.durability.held);
+        let too_early = held.extract_if(.., |(_, waiting)| {
+            waiting.acknowledges().is_some_and(|index| index <= durable_index)
+        });
+        self.release_held(too_early, out);
+        self.durability.held = held;
+        self.advance_commit(out);
+    }
+}
+
+impl Held {
+    /// Returns the index up to which this message acknowledges entries, if it does.
+    fn acknowledges(&self) -> Option<Index> {
+        match self {
+            Held::Message(Message { body: Body::AppendEntriesReply(reply), .. }) => match reply.outcome {
+                AppendOutcome::Success { match_index } => Some(match_index),
+                _ => None,
+            },
+            _ => None,
+        }
     }
 }

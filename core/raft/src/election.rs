@@ -63,7 +63,7 @@ impl<R: Rules> Node<R> {
         out: &mut Output,
     ) {
         // A correct candidate campaigns for its own term, so any other request is ignored.
-        if request.campaign_term != term || self.abstains() {
+        if request.campaign_term != term || self.broken_ignores_candidates() {
             return;
         }
         // A leader may still rely on this server's promise to elect nobody else (thesis 6.4.1). The request gets no
@@ -218,7 +218,7 @@ impl<R: Rules> Node<R> {
         request: RequestVote,
         out: &mut Output,
     ) {
-        if request.campaign_term != term.next() || self.abstains() {
+        if request.campaign_term != term.next() || self.broken_ignores_candidates() {
             return;
         }
         if self.keeps_lease() {
@@ -309,12 +309,6 @@ impl<R: Rules> Node<R> {
         } else {
             self.start_pre_vote(RoleReason::TimeoutNow { leader }, out);
         }
-    }
-
-    /// Returns whether this server ignores requests for votes because it is no voter in its own log. This happens only
-    /// without [`Rule::LearnersVoteWhenAsked`]: the server may have been promoted without knowing it.
-    fn abstains(&self) -> bool {
-        !self.rules.keeps(Rule::LearnersVoteWhenAsked) && !self.configuration().is_voter(self.config.id)
     }
 
     pub(crate) fn note_abstention(&self, out: &mut Output) {

@@ -20,6 +20,7 @@ pub mod time;
 
 mod accessors;
 mod append;
+mod broken;
 mod check_quorum;
 mod commit;
 mod configuration_history;

@@ -43,20 +43,11 @@ impl<R: Rules> Node<R> {
     /// Returns the configuration whose majorities decide: the one in use, unless a rule about it is left out.
     #[doc(hidden)] // For the page only; not promised.
     pub fn quorum_configuration(&self) -> Cow<'_, Configuration> {
-        let configuration = self.configuration();
-        let rules = &self.rules;
-        if rules.keeps(Rule::JointNeedsBoth) && rules.keeps(Rule::LearnersNotCounted) {
-            return Cow::Borrowed(configuration);
+        if self.rules.keeps(Rule::JointNeedsBoth) && self.rules.keeps(Rule::LearnersNotCounted) {
+            Cow::Borrowed(self.configuration())
+        } else {
+            Cow::Owned(self.broken_quorum_configuration())
         }
-        let mut voters = configuration.voters().to_vec();
-        let mut outgoing = configuration.outgoing().to_vec();
-        if !rules.keeps(Rule::JointNeedsBoth) {
-            outgoing.clear();
-        }
-        if !rules.keeps(Rule::LearnersNotCounted) {
-            voters.extend(configuration.learners());
-        }
-        Cow::Owned(Configuration::from_parts(voters, outgoing, configuration.learners().to_vec()))
     }
 
     /// Returns whether this server may start an election: it must be a voter, and remember its promises.
@@ -222,14 +213,11 @@ impl<R: Rules> Node<R> {
     /// may change it.
     fn has_agreed_configuration(&self) -> bool {
         let Role::Leader(leader) = &self.role else { return false };
-        let committed = self.configuration_index() <= self.commit_index;
-        if self.rules.keeps(Rule::ChangeAfterOwnTermCommit) {
-            // raft-dev 2015: a leader that has committed nothing in its term may not know of a committed configuration.
-            committed && self.commit_index >= leader.first_of_term
-        } else {
-            // Without the rule, the leader assumes that each configuration from before its term is committed.
-            committed || self.configuration_index() < leader.first_of_term
+        if !self.rules.keeps(Rule::ChangeAfterOwnTermCommit) {
+            return self.broken_has_agreed_configuration(leader.first_of_term);
         }
+        // raft-dev 2015: a leader that has committed nothing in its term may not know of a committed configuration.
+        self.configuration_index() <= self.commit_index && self.commit_index >= leader.first_of_term
     }
 
     /// Continues the change under way as far as possible, at the end of a step.

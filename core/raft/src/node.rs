@@ -89,6 +89,7 @@ impl<R: Rules> Node<R> {
         if to != self.config.id || from == to {
             return;
         }
+        // A forged term near the maximum would leave no terms for later elections.
         if term > self.highest_credible_term() {
             self.limit_term_jump(from, &body, out);
             return;
@@ -111,13 +112,17 @@ impl<R: Rules> Node<R> {
             }
             _ => {}
         }
-        if term > self.hard_state.current_term && self.adopts_term_of(&body) {
+        let current_term = self.hard_state.current_term;
+        if term > current_term && !self.broken_ignores_higher_term(&body) {
             // All Servers: a higher term makes this server a follower in that term.
             self.become_follower(term, None, self.higher_term(from, term), out);
-        } else if term < self.hard_state.current_term && self.reject_stale(from, term, &body, out) {
+        } else if term < current_term {
             // Receiver 1: reply false if term < currentTerm.
-            self.answer_stale(from, &body, out);
-            return;
+            self.note(out, || Fact::StaleTermIgnored { from, message_term: term, current_term });
+            if !self.broken_accept_stale(from, term, &body, out) {
+                self.answer_stale(from, &body, out);
+                return;
+            }
         }
         match body {
             Body::RequestVoteReply(reply) => self.handle_vote_reply(from, reply, out),
@@ -133,6 +138,7 @@ impl<R: Rules> Node<R> {
             Body::TimeoutNow => self.timeout_now(from, out),
             Body::ReadIndex(request) => self.handle_read_index(from, request, out),
             Body::ReadIndexReply(reply) => self.handle_read_index_reply(reply, out),
+            // A reply from another term gets this far only if a rule is left out.
             Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_) => {}
             Body::PreVote(_) | Body::RequestVote(_) => unreachable!("vote requests are handled above"),
         }
@@ -262,24 +268,6 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    /// Returns whether a higher term in this message is adopted: always, unless a rule is left out.
-    fn adopts_term_of(&self, body: &Body) -> bool {
-        self.rules.keeps(Rule::HigherTermAdopted) || !is_reply(body)
-    }
-
-    /// Reports a message of an old term. Returns whether it is rejected: always, unless a rule is left out.
-    fn reject_stale(&mut self, from: NodeId, term: Term, body: &Body, out: &mut Output) -> bool {
-        let current_term = self.hard_state.current_term;
-        self.note(out, || Fact::StaleTermIgnored { from, message_term: term, current_term });
-        let is_of_leader = matches!(body, Body::AppendEntries(_) | Body::InstallSnapshot(_));
-        if is_of_leader && !self.rules.keeps(Rule::TermNeverDecreases) {
-            self.revert_term(term, from, out);
-            return false;
-        }
-        // One rule keeps old replies out, and another old requests.
-        self.rules.keeps(if is_reply(body) { Rule::VotesOfCurrentTerm } else { Rule::StaleTermRejected })
-    }
-
     /// Draws a new election timeout (§5.2) and starts it now.
     pub(crate) fn reset_election_timer(&mut self) {
         let timeout = self.timeouts.span(self.config.election_timeout_min, self.config.election_timeout_max);
@@ -330,15 +318,4 @@ pub struct ElectionTimer {
     pub started_at: Micros,
     /// When the node starts an election if nothing resets it.
     pub deadline: Micros,
-}
-
-fn is_reply(body: &Body) -> bool {
-    matches!(
-        body,
-        Body::RequestVoteReply(_)
-            | Body::PreVoteReply(_)
-            | Body::AppendEntriesReply(_)
-            | Body::InstallSnapshotReply(_)
-            | Body::ReadIndexReply(_)
-    )
 }

@@ -184,7 +184,7 @@ impl<R: Rules> Node<R> {
                 return;
             }
             if next_index < self.log.first_index() {
-                if self.withholds_snapshot() {
+                if self.broken_withholds_snapshot() {
                     return;
                 }
                 self.send_snapshot(to, out);
@@ -192,12 +192,6 @@ impl<R: Rules> Node<R> {
             }
             self.send_entries(to, next_index, shared, out);
         }
-    }
-
-    /// Returns whether followers get no snapshot because no entry follows it. This happens only without
-    /// [`Rule::SnapshotForLackingStart`].
-    fn withholds_snapshot(&self) -> bool {
-        !self.rules.keeps(Rule::SnapshotForLackingStart) && self.log.last() == self.log.snapshot_id()
     }
 
     /// Sends the heartbeats that are due. A message with entries counts as one.
@@ -256,7 +250,8 @@ impl<R: Rules> Node<R> {
         let chunk_is_lost = self.chunk_is_lost(to);
         let notices_loss = self.rules.keeps(Rule::LostAppendNoticed);
         // The lowest `next_index` for which `replicate_to` sends anything: 0, unless a rule is left out.
-        let first_sendable = if self.withholds_snapshot() { self.log.first_index() } else { Index::ZERO };
+        let first_sendable =
+            if self.broken_withholds_snapshot() { self.log.first_index() } else { Index::ZERO };
         let Some(progress) = self.progress_mut(to) else {
             return;
         };

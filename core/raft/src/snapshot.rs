@@ -42,7 +42,7 @@ impl<R: Rules> Node<R> {
         let configuration = if self.rules.keeps(Rule::SnapshotCarriesConfiguration) {
             self.configurations.at(index).clone()
         } else {
-            Arc::new(self.config.configuration.clone())
+            self.broken_snapshot_configuration()
         };
         let last_included = EntryId { term, index };
         let snapshot = Arc::new(Snapshot { last_included, configuration, data });
@@ -218,17 +218,17 @@ impl<R: Rules> Node<R> {
     /// and 7). Returns how many stay.
     fn replace_log(&mut self, snapshot: &Arc<Snapshot>) -> u64 {
         let last_included = snapshot.last_included;
-        let matches = self.log.holds(last_included);
-        let rule = if matches { Rule::SnapshotKeepsMatching } else { Rule::SnapshotDropsConflict };
-        // The entries stay exactly if the log matches. With the applicable rule left out, the opposite happens.
-        let keep = if self.rules.keeps(rule) { matches } else { !matches };
+        let mut keep = self.log.holds(last_included);
+        if self.broken_inverts_log_retention(keep) {
+            keep = !keep;
+        }
         // If the log is discarded, only its committed entries are sure to agree with the snapshot.
         let valid_to = if keep { self.log.last().index } else { self.commit_index };
         self.durability.stage_snapshot(snapshot.clone(), valid_to);
         let configuration = if self.rules.keeps(Rule::SnapshotCarriesConfiguration) {
             snapshot.configuration.clone()
         } else {
-            Arc::new(self.config.configuration.clone())
+            self.broken_snapshot_configuration()
         };
         self.configurations.installed(last_included.index, configuration, keep);
         if keep {

@@ -25,11 +25,7 @@ impl<R: Rules> Node<R> {
         let mut progress: BTreeMap<_, _> =
             others.map(|other| (other, Progress::new(last, self.now, 0))).collect();
         if !self.rules.keeps(Rule::MatchIsProven) {
-            // This is a bug of real implementations: `match_index` starts at the leader's last entry, its new empty one
-            // included.
-            for follower in progress.values_mut() {
-                follower.match_index = last.next();
-            }
+            self.broken_assume_logs_match(&mut progress);
         }
         let leader = Leader {
             progress,
@@ -67,8 +63,7 @@ impl<R: Rules> Node<R> {
             self.durability.stage_hard_state();
             self.forget_incoming();
         } else if !self.rules.keeps(Rule::VoteKeptForTerm) {
-            self.hard_state.voted_for = None;
-            self.durability.stage_hard_state();
+            self.broken_forget_vote();
         }
         let was_leader = matches!(self.role, Role::Leader(_));
         self.abandon_requests(leader, out);
@@ -107,13 +102,6 @@ impl<R: Rules> Node<R> {
             _ => None,
         };
         RoleReason::HigherTerm { from, term, handed_to: handed_to.map(|transfer| transfer.to) }
-    }
-
-    /// Returns to the older term of `leader`. This happens only without [`Rule::TermNeverDecreases`].
-    pub(crate) fn revert_term(&mut self, term: Term, leader: NodeId, out: &mut Output) {
-        self.hard_state = HardState { current_term: term, voted_for: None, ..self.hard_state };
-        self.durability.stage_hard_state();
-        self.become_follower(term, Some(leader), RoleReason::LeaderDiscovered { leader }, out);
     }
 
     /// Replaces the role, and records the change as a fact.
