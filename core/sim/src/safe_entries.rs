@@ -228,19 +228,20 @@ fn may_get_vote(
     let id = candidate.id();
     let term = candidate.current_term();
     let last = candidate.log().last();
-    let kept = machine.disk().hard_state();
+    // A vote that was granted counts wherever it is now: at the candidate, still at the voter, or in the network.
+    let is_counted = voter == id || candidate.votes_granted().any(|granted| granted == voter);
     let has_voted =
         machine.node().is_some_and(|node| node.current_term() == term && node.voted_for() == Some(id));
-    // After a crash, the voter knows only what is on its disk.
-    let is_free = kept.current_term < term
-        || (kept.current_term == term && kept.voted_for.is_none_or(|vote| vote == id));
+    if is_counted || has_voted || is_vote_in_flight(world, voter, id, term) {
+        return true;
+    }
+    // The voter may crash before it answers. So only the term and vote on its disk bind it, and it may compare the
+    // candidate's log with any log that a crash can leave.
+    let on_disk = machine.disk().hard_state();
+    let is_free = on_disk.current_term < term
+        || (on_disk.current_term == term && on_disk.voted_for.is_none_or(|vote| vote == id));
     let mut its_logs = logs.iter().filter(|(server, _)| *server == voter).flat_map(|(_, logs)| logs);
-    let accepts_log = its_logs.any(|log| is_up_to_date(world.setup(), last, log.last()));
-    voter == id
-        || candidate.votes_granted().any(|granted| granted == voter)
-        || has_voted
-        || is_vote_in_flight(world, voter, id, term)
-        || (is_free && accepts_log)
+    is_free && its_logs.any(|log| is_up_to_date(world.setup(), last, log.last()))
 }
 
 fn is_vote_in_flight(world: &World, voter: NodeId, candidate: NodeId, term: Term) -> bool {

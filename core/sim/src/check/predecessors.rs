@@ -62,29 +62,28 @@ impl Predecessors {
     /// Records an entry that follows `before` in a log. Returns an error if it differs from other logs.
     pub(super) fn add(&mut self, before: EntryId, entry: &Entry) -> Result<(), Mismatch> {
         let in_order = entry.index == before.index.next() && entry.term >= before.term;
-        let began_late = self.began_late;
         let known = self.terms.get_mut(&entry.term);
-        // A recording may begin in the middle of a term. If an earlier entry of that term turns up, the term begins anew.
+        // A recording may begin in the middle of a term. If an earlier entry of that term turns up, the term is
+        // recorded again from there.
         let known = known.filter(|of_term| of_term.before.term < entry.term || entry.index >= of_term.first);
         let Some(of_term) = known else {
             // An entry out of order gets no ancestors. Its predecessor is `EntryId::ZERO`, which precedes no later
             // index.
-            let has_ancestors = in_order && (began_late || before.term < entry.term);
+            let has_ancestors = in_order && (self.began_late || before.term < entry.term);
             let origin = if has_ancestors { before } else { EntryId::ZERO };
-            let mut contents = Sequence::starting_at(entry.index.0);
-            contents.push(content(&entry.payload));
-            let of_term = TermEntries { first: entry.index, before: origin, contents };
-            self.terms.insert(entry.term, of_term);
+            self.start_term(origin, entry);
             return if in_order { Ok(()) } else { Err(Mismatch::OutOfOrder) };
         };
         if !in_order {
             return Err(Mismatch::OutOfOrder);
         }
+        // Log Matching: an entry with this index and term has the same predecessor and content in every log.
         let elsewhere = of_term.before_index(entry.term, entry.index);
         if elsewhere != Some(before) {
             return Err(Mismatch::Predecessor { elsewhere });
         }
         let content = content(&entry.payload);
+        // The first log that has the entry defines its content.
         if of_term.contents.end() == entry.index.0 {
             of_term.contents.push(content);
         }
@@ -92,6 +91,13 @@ impl Predecessors {
             Some(known) if *known != content => Err(Mismatch::Content),
             _ => Ok(()),
         }
+    }
+
+    /// Records `entry` as the first known entry of its term.
+    fn start_term(&mut self, before: EntryId, entry: &Entry) {
+        let mut contents = Sequence::starting_at(entry.index.0);
+        contents.push(content(&entry.payload));
+        self.terms.insert(entry.term, TermEntries { first: entry.index, before, contents });
     }
 
     /// Returns the entry at `index` in the log that ends with `end`; `None` if the log is shorter, or the entry is

@@ -111,7 +111,8 @@ impl World {
         let Some(operation) = this.operation.as_mut().filter(|operation| operation.request == request) else {
             return;
         };
-        // An answer to an earlier attempt says nothing about the current one.
+        // A result counts whichever attempt it answers. But a refusal of an earlier attempt says nothing about the
+        // current one.
         let is_of_last_attempt = operation.awaiting && operation.to == from;
         match answer {
             ClientAnswer::NotLeader { .. } if is_of_last_attempt && operation.once => {
@@ -146,6 +147,7 @@ impl World {
                 let served_by = Some((from, *index));
                 self.finish(client, Ok(outcome.clone()), served_by, cause, events);
             }
+            // Follow the hint at once, but only a few times: servers with outdated hints may point at each other.
             ClientAnswer::NotLeader { leader } if is_of_last_attempt => {
                 this.believed_leader = leader.filter(|leader| *leader != from);
                 match this.believed_leader {
@@ -161,6 +163,7 @@ impl World {
                 this.believed_leader = None;
                 self.pause_before_retry(client);
             }
+            // An earlier attempt may still take effect, so the client can no longer report a certain failure.
             ClientAnswer::Unknown => operation.may_be_done = true,
             ClientAnswer::NotLeader { .. } => {}
         }

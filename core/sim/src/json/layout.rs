@@ -14,6 +14,7 @@ pub(crate) fn spread(json: &str) -> String {
         let next = chars.peek().copied();
         if in_string {
             out.push(char);
+            // Only a quote that is not escaped ends the string.
             in_string = escaped || char != '"';
             escaped = char == '\\' && !escaped;
             continue;
@@ -31,31 +32,16 @@ pub(crate) fn spread(json: &str) -> String {
                 }
                 let is_empty = matches!(next, Some('}' | ']'));
                 if !is_empty {
-                    if depth == 1 {
-                        out.push_str("\n  ");
-                    } else if depth == 2 && has_lines {
-                        out.push_str("\n    ");
-                    } else if char == '{' {
-                        out.push(' ');
-                    }
+                    out.push_str(space_inside(char, depth, has_lines));
                 }
             }
             '}' | ']' => {
                 let is_empty = out.ends_with(['{', '[']);
                 if !is_empty {
-                    if depth == 1 {
-                        out.push('\n');
-                    } else if depth == 2 && has_lines {
-                        out.push_str("\n  ");
-                    } else if char == '}' {
-                        out.push(' ');
-                    }
+                    out.push_str(space_inside(char, depth, has_lines));
                 }
                 depth -= 1;
                 out.push(char);
-                if depth == 1 {
-                    has_lines = false;
-                }
             }
             ',' => out.push_str(match depth {
                 1 => ",\n  ",
@@ -68,6 +54,19 @@ pub(crate) fn spread(json: &str) -> String {
     }
     out.push('\n');
     out
+}
+
+/// Returns the white space between a bracket and its content. The outermost object has depth 1.
+fn space_inside(bracket: char, depth: i32, has_lines: bool) -> &'static str {
+    match (bracket, depth) {
+        ('{' | '[', 1) => "\n  ",
+        ('}' | ']', 1) => "\n",
+        ('{' | '[', 2) if has_lines => "\n    ",
+        ('}' | ']', 2) if has_lines => "\n  ",
+        // Everything else stays on one line: `{ "a": [1, 2] }`.
+        ('{' | '}', _) => " ",
+        _ => "",
+    }
 }
 
 #[cfg(test)]

@@ -302,6 +302,7 @@ impl Check {
     /// # Errors
     /// Returns what was expected, and what was found instead.
     pub fn judge(&self, world: &World, broken: &[&str]) -> Result<(), Unmet> {
+        // Each arm returns early if its condition holds. Otherwise, it describes what it found, for the error.
         let found = match self {
             Check::Leader(wanted) => match (wanted, leader(world)) {
                 (LeaderIs::Someone, Some(_)) | (LeaderIs::NoOne, None) => return Ok(()),
@@ -333,6 +334,7 @@ impl Check {
                 Err(why) => why,
             },
             Check::Violations(wanted) => {
+                // An unexpected violation fails the check just as a missing one does. The order does not matter.
                 let as_wanted = wanted.iter().all(|name| broken.contains(&name.as_str()))
                     && broken.iter().all(|name| wanted.iter().any(|wanted| wanted == name));
                 if as_wanted {
@@ -359,6 +361,7 @@ impl Check {
                 count if count == wanted.on => return Ok(()),
                 count => count.to_string(),
             },
+            // These need the course of the run (see `needs_judge`), so a single world never meets them.
             Check::Event(_)
             | Check::Passed(_)
             | Check::All(_)

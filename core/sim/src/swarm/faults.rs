@@ -211,6 +211,7 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
         let learners: Vec<Target> = plan.all(setup).skip(setup.nodes as usize).collect();
         steps.push((at, Command::Members { add: Vec::new(), remove: Vec::new(), learners }));
     }
+    // Leases depend on clocks. So if the plan has clock faults, a run with leases always drifts from the first step.
     let has_leases = setup.config.lease_drift_percent.is_some();
     if plan.has(SwarmFaultKind::Clock) && (has_leases || rng.chance(0.5)) {
         let nodes = (0..setup.nodes).map(|id| Target::Node(NodeId(id)));
@@ -236,6 +237,7 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
                 let soon = at + rng.span(Micros(latency.0 / 2), slowest_round_trip(setup));
                 steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (soon, cut)));
             }
+            // Cut off the leader within two round trips, so that the change is likely to be unfinished.
             SwarmFaultKind::LeaderAwayInMembershipChange => {
                 steps.push((at, draw_member_change(setup, plan, rng)));
                 let round_trip = slowest_round_trip(setup);
@@ -259,6 +261,7 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
         }
         at += rng.span(plan.rhythm.0, plan.rhythm.1);
     }
+    // A cut that was scheduled for `soon` may come after later steps, or after the end.
     steps.retain(|(at, _)| *at < end);
     steps.sort_by_cached_key(|(at, _)| *at);
     add_disk_losses(&mut steps, setup, plan, end, rng);

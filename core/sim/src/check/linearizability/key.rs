@@ -201,12 +201,14 @@ impl KeyHistory {
                 }
             }
         }
+        // Search breadth first. Tried states stay in the list, to skip repeats and to describe a violation.
         let mut tried = 0;
         while let Some(possibility) = to_try.get(tried) {
             let before = possibility.clone();
             tried += 1;
             let (explained, try_others_first) = self.explains(&before, slot, end);
             if let Some(mut after) = explained {
+                // The next operation may reuse this position, so the state must not refer to it any more.
                 after.done &= !(1 << slot);
                 after.seen.retain(|(of, _)| *of != slot);
                 self.add(after);
@@ -220,6 +222,7 @@ impl KeyHistory {
                     }
                 }
             }
+            // The number of orders can grow exponentially with the operations under way.
             if to_try.len() > LINEARIZATIONS_MAX {
                 return Judgement::Undecided;
             }
