@@ -109,7 +109,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    /// Returns the running election timer. A leader has none, and that of a recorded node is unknown.
+    /// Returns the running election timer. A leader has none, and a recorded node's timer is unknown.
     pub fn election_timer(&self) -> Option<ElectionTimer> {
         let runs = !matches!(self.role, Role::Leader(_)) && self.election_timer.deadline < Micros::MAX;
         runs.then_some(self.election_timer)

@@ -13,7 +13,7 @@ pub struct ClockDrift {
 
 impl ClockDrift {
     /// The time for which a leader may rely on a promise that lasts `span`, if the leader's clock is the slowest
-    /// possible and that of the promising server the fastest.
+    /// possible and the promising server's clock the fastest.
     pub(crate) fn shortened(self, span: Micros) -> Micros {
         let percent = u64::from(self.percent.min(100));
         Micros(span.0 / (100 + percent) * (100 - percent))

@@ -238,7 +238,7 @@ impl<R: Rules> Node<R> {
         }
     }
 
-    /// Returns the reason to refuse a pre-vote, or `None` to grant it. An earlier vote is no reason: the request is
+    /// Returns the reason to refuse a pre-vote, or `None` to grant it. An earlier vote does not matter: the request is
     /// for a term that this server has not reached.
     fn pre_vote_refusal(&self, request: &RequestVote) -> Option<VoteRefusal> {
         let current_term = self.hard_state.current_term;

@@ -23,10 +23,10 @@ pub enum Fact {
         /// The last leader that this server followed in this term.
         leader: Option<NodeId>,
     },
-    /// This server should start an election but does not: it is no voter in any configuration that may be in force, or
+    /// This server should start an election but does not: it is not a voter in any configuration that may apply, or
     /// it lost its disk (thesis 4.2.1).
     ElectionNotStarted {
-        /// `false` if the reason is that it is no voter.
+        /// `false` if the reason is that it is not a voter.
         lost_disk: bool,
     },
     /// The role changed, or the term, or both.
@@ -437,7 +437,7 @@ pub enum VoteRefusal {
 pub enum TransferFailure {
     /// This node is not the leader.
     NotLeader,
-    /// The target is the leader itself, is no voter, or lost its disk.
+    /// The target is the leader itself, is not a voter, or lost its disk.
     BadTarget,
     /// The transfer took longer than an election timeout (thesis 3.10).
     TookTooLong,

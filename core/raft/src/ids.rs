@@ -119,7 +119,7 @@ impl fmt::Display for Index {
 /// The term and index of a log entry, which identify it: by Log Matching (§5.3), two entries with the same index and
 /// term are the same.
 ///
-/// The order is that of §5.4.1, "more up-to-date": the later term wins, then the longer log.
+/// The order follows §5.4.1, "more up-to-date": the later term wins, then the longer log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct EntryId {
     /// The term of the leader that created the entry.

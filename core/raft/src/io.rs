@@ -166,7 +166,7 @@ impl Persistent {
 /// The outcome of a proposal or a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// The command was applied as this entry. Its result is that of applying the entry in [`Output::apply`].
+    /// The command was applied as this entry. Its result comes from applying the entry in [`Output::apply`].
     Applied {
         /// The id that the driver gave to the command or the change of membership.
         proposal: ProposalId,

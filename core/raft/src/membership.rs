@@ -394,7 +394,7 @@ impl<R: Rules> Node<R> {
     /// incarnation.
     ///
     /// The leader that appended this configuration knew of the loss. It had also committed a configuration in which
-    /// this server is no voter. So a log without that configuration cannot win an election with a vote that this server
+    /// this server is not a voter. So a log without that configuration cannot be elected with a vote that this server
     /// has forgotten. An admission from before the loss names another incarnation, and has no effect.
     pub(crate) fn check_admission(&mut self, out: &mut Output) {
         let (index, configuration) = self.configurations.latest();

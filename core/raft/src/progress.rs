@@ -167,7 +167,7 @@ mod tests {
     use crate::ids::NodeId;
 
     #[test]
-    fn a_repeated_acknowledgement_is_no_progress() {
+    fn a_repeated_acknowledgement_is_not_progress() {
         let mut progress = Progress::new(Index(5), Micros::ZERO, 0);
         assert!(progress.advance(Index(3)));
         assert!(!progress.advance(Index(3)) && !progress.advance(Index(2)));

@@ -381,7 +381,7 @@ impl<R: Rules> Node<R> {
         if let Some(incarnation) = forgetful
             && progress.forgetful != forgetful
         {
-            // The follower has lost all entries that it acknowledged. Its progress starts anew, and replies from before
+            // The follower has lost all entries that it acknowledged. Its progress is reset, and replies from before
             // the loss do not count.
             let round = leader.reads.next_round(now);
             *progress = Progress { forgetful, ..Progress::new(last, now, round) };

@@ -14,7 +14,7 @@ use super::role::{Follower, Leader, Role, RoleName};
 use super::rules::{Rule, Rules};
 
 impl<R: Rules> Node<R> {
-    /// Makes this candidate the leader. The volatile state of leaders starts anew in each term (Figure 2).
+    /// Makes this candidate the leader. The volatile state of leaders is reset in each term (Figure 2).
     pub(crate) fn become_leader(&mut self, why: RoleReason, out: &mut Output) {
         let id = self.config.id;
         assert!(matches!(self.role, Role::Candidate(_)), "only a candidate becomes leader");

@@ -10,7 +10,7 @@ use mini_raft_protocol::time::Micros;
 use serde::ser::{Serialize, Serializer};
 use serde_json::ser::{CharEscape, Formatter};
 
-/// Appends what a command asks for, as a JSON value; null for bytes that are no command.
+/// Appends what a command asks for, as a JSON value; null for bytes that are not a command.
 pub type CommandForm = fn(&mut String, &[u8]);
 
 /// Converts a value to JSON. Byte arrays are commands, which `command` writes.

@@ -16,7 +16,7 @@
 //! Both properties last. A log with `a` is more up-to-date than every log without it, so a server with `a` votes for no
 //! candidate without it. By property 1, such a candidate cannot win (§5.4.1), so every new leader has `a`. The messages
 //! of such a leader only make other logs like its own: they leave `a` in place, or leave a log that ends before `a` and
-//! is less up-to-date (§5.3). A candidate without `e` may still win a term before that of `a`, if its votes arrive
+//! is less up-to-date (§5.3). A candidate without `e` may still win a term before `a`'s term, if its votes arrive
 //! late, but the servers with `a` refuse the messages of older terms (§5.1). By Log Matching, every log with `a` also
 //! has `e`.
 //!

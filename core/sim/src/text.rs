@@ -47,7 +47,7 @@ fn needs_escape(char: char) -> bool {
 /// Returns the bytes of a file as text, without a byte-order mark.
 ///
 /// # Errors
-/// Says what the file is instead of UTF-8 text, and after a semicolon how to mend it.
+/// Says what the file is instead of UTF-8 text, and after a semicolon how to fix it.
 pub fn from_utf8(bytes: &[u8]) -> Result<&str, String> {
     const ARCHIVES: [&[u8]; 4] = [b"\x1f\x8b", b"\xfd7zXZ", b"\x28\xb5\x2f\xfd", b"PK\x03\x04"];
     if ARCHIVES.iter().any(|start| bytes.starts_with(start)) {
@@ -99,13 +99,13 @@ impl Utf16 {
     }
 }
 
-/// Names the first character of `rest` if it looks like a space or like nothing, but is no space for a parser. `rest`
+/// Names the first character of `rest` if it looks like a space or like nothing, but a parser does not skip it. `rest`
 /// is a text from the place at which a parser has stopped. Text that was copied from a web page or a slide often has
 /// such characters.
 pub fn false_space(rest: &str) -> Option<String> {
     const SOFT_HYPHEN: char = '\u{ad}';
     let letter = rest.chars().next().filter(|letter| !letter.is_ascii())?;
-    let (name, mend) = if matches!(letter, '\u{a0}' | '\u{2007}' | '\u{202f}') {
+    let (name, fix) = if matches!(letter, '\u{a0}' | '\u{2007}' | '\u{202f}') {
         ("a no-break space", "replace each with an ordinary space")
     } else if letter.is_whitespace() {
         ("a special space", "replace each with an ordinary space")
@@ -114,7 +114,7 @@ pub fn false_space(rest: &str) -> Option<String> {
     } else {
         return None;
     };
-    Some(format!("this is {name} (U+{:04X}): {mend}", u32::from(letter)))
+    Some(format!("this is {name} (U+{:04X}): {fix}", u32::from(letter)))
 }
 
 /// Shows a text from outside in a message: in quotation marks, on one line, and without characters that

@@ -3,7 +3,7 @@
 //! A script is a file in `tests/golden/`. Its first line states the property. Each block of commands is followed by
 //! `---` and by its output, in the notation of `notation.rs`. The test fails if the output differs; `make golden`
 //! writes it again. The commands `expect`, `count` and `converged` fail by themselves, so that writing the output again
-//! cannot hide a violation. The format is that of the crate `goldenscript`: `( … )` hides the output, `!` marks a
+//! cannot hide a violation. The format comes from the crate `goldenscript`: `( … )` hides the output, `!` marks a
 //! command that must fail, and `#` begins a comment.
 //!
 //! Each message has a line when it is sent. When it arrives, the output shows its effects, or `in silence:` if it has

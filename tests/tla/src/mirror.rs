@@ -14,7 +14,7 @@ pub(super) struct Mirror {
     pub(super) memory: End,
     disk: End,
     /// The writes of the specification that wait for the disk, the oldest first. Each step of the specification that
-    /// changes persistent state has one. The id is that of the core's write that contains it, once it is known.
+    /// changes persistent state has one. The id names the core's write that contains it, once it is known.
     waiting: VecDeque<(End, Option<WriteId>)>,
     /// The core's writes that are not durable yet, each with the state of the disk after it.
     writes: Vec<(WriteId, End)>,

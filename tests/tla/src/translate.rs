@@ -260,7 +260,7 @@ impl Translation {
         let Message::Append { entries, .. } = message else { return };
         let at_once = needed::ack_at_once(events, &mut self.commands).filter(|_| entries.is_empty());
         if let Some(ack @ Message::Ack { match_index, .. }) = at_once {
-            // A heartbeat with the same answer as an earlier one is no step.
+            // A heartbeat with the same answer as an earlier one is not a step.
             let is_step = self.known.insert(ack) || needed::learns(events);
             let details = vec![("message", message.to_string()), ("match", match_index.to_string())];
             if is_step {

@@ -69,7 +69,7 @@ fn member_slow_newcomer_has_a_deadline() {
     assert_eq!(cluster.node(0).deadline(), give_up_at);
 }
 
-/// A change in the log is not given up, however long it takes to commit. The leader therefore keeps no deadline for it:
+/// A change in the log is not given up, however long it takes to commit. So the leader drops its deadline:
 /// that deadline would soon be in the past. Regression: the leader kept one, and simulated time stood still.
 /// `mini-raft check --random` finds this with seed 741.
 #[test]

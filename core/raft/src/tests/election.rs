@@ -42,7 +42,7 @@ fn election_candidate_knows_who_refused_it() {
     assert_eq!(cluster.node(0).votes_denied().collect::<Vec<_>>(), [NodeId(1), NodeId(2)]);
 }
 
-/// §5.2: election timeouts are drawn anew each time, from the whole range.
+/// §5.2: election timeouts are drawn again each time, from the whole range.
 #[test]
 fn election_timeouts_randomised() {
     let mut follower = Cluster::new(3);

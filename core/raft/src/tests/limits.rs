@@ -201,7 +201,7 @@ fn snapshot_malformed_is_ignored() {
     }
 }
 
-/// The servers can still elect a leader after forged messages, however high the terms are and whoever receives them.
+/// The servers can still elect a leader after forged messages, whatever their terms and receivers.
 /// Regression: a message with the greatest term ended elections forever.
 #[test]
 fn a_forged_term_does_not_end_elections() {

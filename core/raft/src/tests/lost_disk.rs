@@ -72,7 +72,7 @@ fn persist_empty_disk_is_new_node() {
     cluster.start(2);
     settle(&mut cluster, 0);
     admit(&mut cluster);
-    assert_eq!(forgets(&cluster), None, "admitted anew, it is a voter as any other");
+    assert_eq!(forgets(&cluster), None, "admitted again, it is a voter like any other");
     cluster.crash(2);
     cluster.propose(0, "with the admitted one");
     cluster.deliver_all();
@@ -245,7 +245,7 @@ fn persist_lost_disk_never_leaves_a_cluster_without_a_majority() {
 
 /// A leader does not hand leadership over to a server that lost its disk, because that server may not campaign.
 #[test]
-fn persist_lost_disk_is_no_target_of_a_transfer() {
+fn persist_lost_disk_is_not_a_target_of_a_transfer() {
     let mut cluster = Cluster::new(3);
     cluster.elect(0);
     lose_disk(&mut cluster);

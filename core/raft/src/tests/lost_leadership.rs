@@ -11,7 +11,7 @@ fn reason(cluster: &Cluster) -> RoleReason {
         Fact::RoleChanged { from: RoleName::Leader, to: RoleName::Follower, why, .. } => Some(*why),
         _ => None,
     };
-    cluster.facts[0].iter().rev().find_map(stepped_down).expect("it was a leader, and is none any more")
+    cluster.facts[0].iter().rev().find_map(stepped_down).expect("the leader has stepped down")
 }
 
 fn servers(ids: &[u32]) -> Servers {

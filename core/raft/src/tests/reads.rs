@@ -17,7 +17,7 @@ fn read_index_answers_after_a_round() {
     cluster.step(0, Input::Read(ReadId(1)));
     assert_eq!(ready(&cluster, 0), []);
     cluster.deliver_while(|message| message.from.0 <= 1 && message.to.0 <= 1);
-    assert_eq!(ready(&cluster, 0), [], "two of five are no majority");
+    assert_eq!(ready(&cluster, 0), [], "two of five are not a majority");
     cluster.heartbeat(0);
     assert_eq!(ready(&cluster, 0), [(1, 1)]);
     assert!(!cluster.has_fact(0, |fact| matches!(fact, Fact::ReadWaitsForCommit { .. })));

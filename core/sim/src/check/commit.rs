@@ -13,7 +13,7 @@ use crate::cluster::event::{Event, EventKind, SnapshotOrigin};
 
 /// The entries that leaders have committed.
 ///
-/// Only a leader commits (§5.3). Followers learn of it, so their commit index is no evidence.
+/// Only a leader commits (§5.3). Followers learn of it, so their commit index proves nothing.
 #[derive(Clone, Debug)]
 pub(super) struct Commits {
     /// The first configuration of the cluster.

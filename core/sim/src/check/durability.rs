@@ -382,7 +382,7 @@ mod tests {
         assert_eq!(history.broken(), ["durability"]);
     }
 
-    /// A snapshot that replaces committed entries is no loss.
+    /// A snapshot that replaces committed entries does not lose them.
     #[test]
     fn a_snapshot_replaces_committed_entries() {
         let mut history = History::new();

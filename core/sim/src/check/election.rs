@@ -154,7 +154,7 @@ impl Elections {
         terms.current = term;
     }
 
-    /// Checks that the term which a server finds on its disk is not below that of its last vote or acknowledgement.
+    /// Checks that the term on a server's disk is not below the term of its last vote or acknowledgement.
     fn check_restart(&mut self, node: NodeId, found: HardState, report: &mut EventViolations<'_>) {
         let terms = self.terms.entry(node).or_default();
         if found.current_term < terms.promised {
@@ -224,7 +224,7 @@ mod tests {
     fn a_wiped_server_votes_again_after_it_was_admitted() {
         let mut history = History::new();
         history.in_term(0, 3).votes(0, 3, 1).votes(1, 3, 1).crashes(0).wipes(0).restarts(0, 0, None, (0, 0));
-        history.in_term(0, 2).is_admitted_anew(0).in_term(0, 3).votes(0, 3, 2);
+        history.in_term(0, 2).is_readmitted(0).in_term(0, 3).votes(0, 3, 2);
         assert_eq!(history.broken(), [""; 0]);
         history.votes(0, 3, 1);
         assert_eq!(history.broken(), ["vote-once"]);

@@ -261,7 +261,7 @@ impl History {
         self.on(node, EventKind::Wipe)
     }
 
-    pub(super) fn is_admitted_anew(&mut self, node: u32) -> &mut History {
+    pub(super) fn is_readmitted(&mut self, node: u32) -> &mut History {
         self.on(node, EventKind::Fact(Fact::AdmittedAnew { index: Index(1), incarnation: Incarnation(1) }))
     }
 }

@@ -120,7 +120,7 @@ mod tests {
         History::starting_with(Initial::of_terms(logs))
     }
 
-    /// Returns those of these values that a first read of `x` may find.
+    /// Returns which of these values a first read of `x` may find.
     fn readable(logs: &[Vec<u64>], values: &[Option<&'static str>]) -> Vec<Option<&'static str>> {
         let get = Op::Get { key: "x".into() };
         let is_accepted = |value: &Option<&str>| {

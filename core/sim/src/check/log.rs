@@ -161,7 +161,7 @@ mod tests {
         );
     }
 
-    /// The same entries are no violation after the conflicting ones have been removed.
+    /// The same entries are not a violation after the conflicting ones have been removed.
     #[test]
     fn a_conflict_that_is_removed_first() {
         let mut history = History::new();

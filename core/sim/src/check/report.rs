@@ -35,7 +35,7 @@ pub(super) struct Reports {
     statuses: [PropertyStatus; Property::ALL.len()],
     /// Sentences that follow the evidence of each new violation.
     remark: Option<String>,
-    /// By the event that ended the read. This is no field of `Violation`, because released programs may construct one.
+    /// By the event that ended the read. Not a field of `Violation`, because released programs may construct one.
     expected: BTreeMap<u64, Vec<Option<Arc<str>>>>,
 }
 

@@ -22,7 +22,7 @@ pub(super) struct States {
     applied: Sequence<AppliedEntry>,
     /// The digest of each server's state, if it is known.
     digests: BTreeMap<NodeId, u64>,
-    /// The servers whose state differs from that of the others. This is reported once, until their state is the same
+    /// The servers whose state differs from the other servers'. This is reported once, until their state is the same
     /// again.
     diverged: BTreeSet<NodeId>,
 }
@@ -117,7 +117,7 @@ impl States {
         report: &mut EventViolations<'_>,
     ) {
         let index = entry.index.0;
-        // After a restart or a snapshot, the server's own digest is unknown. That of the previous index stands in
+        // After a restart or a snapshot, the server's own digest is unknown. The previous index's digest stands in
         // for it.
         let digest_before = self
             .digests

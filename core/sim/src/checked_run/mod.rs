@@ -43,7 +43,7 @@ pub struct Run {
 pub(crate) enum StepOrigin {
     /// The scenario, at this position.
     Scenario(usize),
-    /// A person. The number is that of the deed, from 1.
+    /// A person. The number identifies the deed, from 1.
     Person(u64),
 }
 
@@ -164,7 +164,7 @@ impl Run {
         self.items
     }
 
-    /// The commands given to the world so far, with their times: those of the scenario and those of a person.
+    /// The commands given to the world so far, with their times, whether from the scenario or from a person.
     pub fn journal(&self) -> &[(Micros, Command)] {
         &self.steps[..self.done]
     }

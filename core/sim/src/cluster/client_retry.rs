@@ -46,7 +46,7 @@ impl World {
         self.begin_next(client, events);
     }
 
-    /// Starts the timers of all clients anew, or stops them if the world waits.
+    /// Restarts the timers of all clients, or stops them if the world waits.
     pub(super) fn arm_clients(&mut self, events: &mut Vec<Event>) {
         for client in (0..self.clients.len()).map(ClientIndex) {
             match &self.client_mut(client).operation {

@@ -95,7 +95,7 @@ impl Disk {
         &self.log
     }
 
-    /// Shares memory between this log and that of `other`, as far as their entries are equal.
+    /// Shares memory between this log and the log of `other`, as far as their entries are equal.
     pub(super) fn share_log_with(&mut self, other: &Disk) {
         self.log.share_with(&other.log);
     }

@@ -371,7 +371,7 @@ struct CommitAndSnapshot {
 }
 
 /// Returns a changed command if this run leaves out a rule about the expiry of sessions. Without
-/// [`Rule::SessionsExpireByLog`], the replica's clock replaces that of the log; without
+/// [`Rule::SessionsExpireByLog`], the replica's clock replaces the log's clock; without
 /// [`Rule::ExpiredRequestRefused`], a client that once had a session is never refused.
 fn restamped(command: &raft::Bytes, now: Micros, rules: &impl Rules) -> Option<raft::Bytes> {
     let by_log = rules.keeps(Rule::SessionsExpireByLog);

@@ -58,7 +58,7 @@ impl Initial {
     pub(crate) const CLIENT: &str = "initial";
 
     /// Creates the state in which each server has a log with these terms, is in the term of its last entry, and has not
-    /// voted. The first log is that of `node-0`.
+    /// voted. The first log belongs to `node-0`.
     pub fn of_terms(logs: &[Vec<u64>]) -> Initial {
         let mut disks = BTreeMap::new();
         for (id, terms) in (0..).zip(logs) {

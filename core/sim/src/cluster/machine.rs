@@ -92,7 +92,7 @@ pub(super) enum WaitingInput {
     WriteFailed,
 }
 
-/// What a process leaves when it ends.
+/// The state that a process leaves behind when it ends.
 #[derive(Clone, Debug)]
 pub(super) struct EndedProcess {
     pub(super) lost: Option<Index>,

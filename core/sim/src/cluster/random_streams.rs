@@ -6,7 +6,7 @@ use mini_raft_protocol::rng::Rng;
 use crate::hash::Fnv1a;
 use crate::kv::ClientId;
 
-/// What the numbers of a stream decide.
+/// The purpose of a stream of random numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum StreamPurpose {
     /// The latency of messages.

@@ -60,7 +60,7 @@ impl Record {
         self.next
     }
 
-    /// The number of the first event that is still kept; that of the next event if there is none.
+    /// The number of the first event that is still kept, or of the next event if there is none.
     pub fn first(&self) -> u64 {
         self.events.first().map_or(self.next, |(number, _)| *number)
     }

@@ -12,7 +12,7 @@ use crate::kv::ClientId;
 /// fill the memory within an hour of simulated time.
 pub const LOG_ENTRIES_MAX: u64 = 100_000;
 
-/// The settings of a world. The defaults are those of the scenario format.
+/// The settings of a world. The defaults are the same as in the scenario format.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Setup {
     /// The number of servers, 1 to 9.

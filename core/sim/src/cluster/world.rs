@@ -36,7 +36,7 @@ pub struct World {
     /// Whether messages and timers wait for commands.
     pub(super) waits: bool,
     pub(super) clients: Vec<Client>,
-    /// The seed of all random numbers: that of the setup, or of the last [`Command::Chance`].
+    /// The seed of all random numbers, from the setup or from the last [`Command::Chance`].
     pub(super) seed: u64,
     /// Random numbers for [`Command::Timers`].
     pub(super) timers: Rng,

@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_json_is_reported_with_its_location() {
+    fn invalid_json_is_reported_with_its_location() {
         for (text, expected) in [
             ("", "1:1 the text ends before the value does"),
             ("{\"a\":1", "1:7 the text ends before the value does"),
@@ -176,7 +176,7 @@ mod tests {
             ("{}\u{200b}", "1:3 this is an invisible character (U+200B): take it out"),
             ("{\"a\": 'b'}", "1:7 JSON has its texts in straight double quotes, as in \"text\""),
         ] {
-            let SyntaxError { line, column, problem } = parse(text).expect_err("this is no JSON");
+            let SyntaxError { line, column, problem } = parse(text).expect_err("this is not JSON");
             assert_eq!(format!("{line}:{column} {problem}"), expected);
         }
         let fault = parse(&"[".repeat(100_000)).expect_err("it is too deep");

@@ -1,6 +1,6 @@
 //! What a judge remembers of each part of its check.
 //!
-//! A part is *settled* once its truth can no longer change, as that of an event which has happened.
+//! A part is *settled* once its truth can no longer change, for example because its event has happened.
 
 use mini_raft_protocol::Fact;
 use mini_raft_protocol::time::Micros;
@@ -161,7 +161,7 @@ impl CheckPart {
         (Truth::FOREVER, began)
     }
 
-    /// Judges a check that must become true while a guard holds. Whenever the guard begins to hold, the check starts anew.
+    /// Judges a check that must become true while a guard holds. Whenever the guard begins to hold, the check restarts.
     ///
     /// For example, "500 ms pass while there is a leader" counts again from 0 after each time without a leader.
     fn evaluate_while(&mut self, guard: &Check, check: &Check, view: &Evidence<'_>) -> (Truth, Micros) {

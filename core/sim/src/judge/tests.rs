@@ -96,7 +96,7 @@ fn a_sequence_needs_its_order() {
     assert!(is_met(&steps, &format!(r#"{{"any":[{{"leaders":2}},{set}]}}"#)));
 }
 
-/// The check of a `while` begins anew whenever its guard has stopped being true.
+/// The check of a `while` restarts whenever its guard has stopped being true.
 #[test]
 fn an_interrupted_condition_starts_again() {
     let steps = [CRASH, RESTART].concat();
@@ -118,7 +118,7 @@ fn a_condition_fails_once_it_cannot_be_met() {
     assert_eq!(unmet.to_string(), "expected no event crash, found it at 600.000 ms");
 }
 
-/// What is missing is reported with its moment.
+/// An unmet condition is reported with its moment.
 #[test]
 fn the_missing_part_is_named() {
     for (condition, expected) in [

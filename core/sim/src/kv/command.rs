@@ -36,7 +36,7 @@ pub const APPENDED_BYTES_MAX: usize = 4 << 10;
 pub enum Op {
     /// Reads the value. This operation is never in the log: a leader answers it by ReadIndex.
     Get {
-        /// A missing key is no error: the result is then no value.
+        /// A missing key is not an error: the result then has no value.
         key: Arc<str>,
     },
     /// Sets the value, whether the key exists or not.
@@ -48,7 +48,7 @@ pub enum Op {
     },
     /// Removes the key, if it exists.
     Delete {
-        /// A missing key is no error.
+        /// A missing key is not an error.
         key: Arc<str>,
     },
     /// Sets the value if the present one is `expected`.
@@ -149,7 +149,7 @@ pub enum Outcome {
     /// The client's next request opens a session if it has this time of the log as [`Stamp::since`], and is applied
     /// within the timeout.
     Expired(Micros),
-    /// The entry's bytes are no command. Nothing was done. This project's clients never send such bytes.
+    /// The entry's bytes are not a command. Nothing was done. This project's clients never send such bytes.
     Malformed,
     /// The append would have made the value longer than [`APPENDED_BYTES_MAX`]. Nothing was done.
     TooLong,

@@ -50,7 +50,7 @@ impl KvMachine {
     /// - The client's last request, sent again, returns the same outcome again.
     /// - An older request returns [`Outcome::Stale`].
     /// - A request that may have been applied before its session expired returns [`Outcome::Expired`].
-    /// - Bytes that are no command return [`Outcome::Malformed`].
+    /// - Bytes that are not a command return [`Outcome::Malformed`].
     pub fn apply(&mut self, command: &[u8]) -> Outcome {
         self.apply_with(command, true)
     }

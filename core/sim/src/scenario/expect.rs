@@ -70,7 +70,7 @@ pub enum Check {
     Not(Box<Check>),
     /// The first became true, and then the next, and so on. Each begins when the one before it is true.
     Then(Vec<Check>),
-    /// `check` became true while `guard` was true all the time. It begins anew whenever `guard` becomes true.
+    /// `check` became true while `guard` was true all the time. It restarts whenever `guard` becomes true.
     While {
         /// What must stay true.
         guard: Box<Check>,
@@ -138,7 +138,7 @@ fn fields<S: Serializer>(checks: &[Check], serializer: S) -> Result<S::Ok, S::Er
     fields.end()
 }
 
-/// Writes a check as a field of the open object. `while` takes two: one for its guard, and that of the guarded
+/// Writes a check as a field of the open object. `while` takes two: one for its guard, and one for the guarded
 /// check.
 fn field<M: SerializeMap>(check: &Check, fields: &mut M) -> Result<(), M::Error> {
     #[derive(serde::Serialize)]
@@ -232,7 +232,7 @@ impl Check {
         1 + self.parts().into_iter().map(Check::count).sum::<usize>()
     }
 
-    /// Whether it names this property, so that a violation of it is no surprise.
+    /// Whether it names this property, so that a violation of it is expected.
     pub(crate) fn permits(&self, property: &str) -> bool {
         match self {
             Check::Violations(names) => names.iter().any(|name| name == property),

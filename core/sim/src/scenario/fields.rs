@@ -84,7 +84,7 @@ pub fn file<T>(value: &Value, version: u64, read: fn(&Object<'_>) -> Option<T>) 
     }
 }
 
-/// A JSON value and its position, or a field that is missing. Reading a missing field gives `None`, and is no mistake.
+/// A JSON value and its position, or a field that is missing. Reading a missing field gives `None`, not an error.
 #[derive(Clone)]
 pub struct Field<'v> {
     path: String,

@@ -24,7 +24,7 @@ use crate::text::Quoted;
 /// Maximum length of a link, in letters. Longer links are neither written nor read.
 pub const LINK_LETTERS_MAX: usize = 8_192;
 
-/// Maximum size of the JSON in a link, in bytes: that of a scenario file, so that every link that is written can be read.
+/// Maximum size of the JSON in a link, in bytes. A scenario file has the same limit, so every link can be read back.
 const TEXT_BYTES_MAX: usize = limits::TEXT_BYTES;
 
 const VERSION: &str = "1";

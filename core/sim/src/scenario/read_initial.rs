@@ -40,7 +40,7 @@ pub(super) fn refuse_namesake(field: &Field<'_>, setup: &Setup, steps: &[Step]) 
     }
 }
 
-/// Reads one server's log, term and vote. Without a `term`, it is in that of its last entry.
+/// Reads one server's log, term and vote. Without a `term`, it is in the term of its last entry.
 fn disk(field: &Field<'_>) -> Option<InitialDisk> {
     if !field.value.is_object() {
         return field.wrong_type(r#"an object such as {"log": [1, 1, 2]}"#);

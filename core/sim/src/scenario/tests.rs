@@ -69,7 +69,7 @@ fn only_three_fields_are_required() {
 }
 
 #[test]
-fn a_text_that_is_no_scenario_is_refused() {
+fn a_text_that_is_not_a_scenario_is_refused() {
     assert_eq!(mistakes_in("[]"), ["expected an object, found a list"]);
     assert_eq!(mistakes_in(""), ["line 1, column 1: the text ends before the value does"]);
     assert_eq!(
@@ -263,7 +263,7 @@ fn conditions_are_counted_with_their_parts() {
     let twenty = format!(r#"{{"all":[{}]}}"#, list(r#"{"leader":true}"#, 20));
     let expected = "expect: 504 conditions, at most 500 are allowed";
     assert_eq!(mistakes_with(&format!(r#""expect":[{}]"#, list(&twenty, 24))), [expected]);
-    // Those of one moment need no judge.
+    // Checks of a single moment do not need a judge.
     let simple = list(r#"{"leader":true,"term":1}"#, limits::EXPECTATIONS);
     let text = format!(r#"{{"version":1,"nodes":3,"until_ms":9,"expect":[{simple}]}}"#);
     assert!(Scenario::from_json(&text).is_ok());

@@ -73,7 +73,7 @@ impl Report {
                 failures.push(format!("{} at {}: {unmet}", verdict.place, verdict.at));
             }
         }
-        // A run that passes may have violations that it expects. Those are no failures.
+        // A run that passes may have violations that it expects. Those are not failures.
         if !self.ok() {
             for (at, violation) in &self.violations {
                 failures.push(format!("{} broken at {at}: {}", violation.property, violation.detail));

@@ -227,7 +227,7 @@ pub(super) fn draw(setup: &Setup, plan: &FaultPlan, end: Micros, rng: &mut Rng) 
             SwarmFaultKind::LeaderAway => {
                 steps.extend(leader_away(setup, plan, rng).into_iter().map(|cut| (at, cut)))
             }
-            // Begin an election, and cut off whoever leads while it is under way or just over.
+            // Begin an election, and cut off the leader while the election is under way or just over.
             SwarmFaultKind::LeaderAwayInElection => {
                 let node = any_server(setup, plan, rng);
                 let begin =

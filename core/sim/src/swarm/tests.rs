@@ -72,14 +72,14 @@ fn a_repair_does_not_count_as_a_fault() {
         assert_eq!(examine(&scenario, &mut exercise), None);
         exercise.faults.into_keys().collect::<Vec<_>>()
     };
-    let mending = [
+    let repairs = [
         r#"{"at_ms":9,"do":"heal"}"#,
         r#"{"at_ms":9,"do":"release"}"#,
         r#"{"at_ms":9,"do":"clock","node":"node-0","rate":1}"#,
         r#"{"at_ms":9,"do":"disk","node":"node-0","sync_ms":[0.5,2]}"#,
         r#"{"at_ms":9,"do":"network","loss":0,"duplicate":0,"latency_ms":[5,15]}"#,
     ];
-    assert!(faults(&mending.join(",")).is_empty());
+    assert!(faults(&repairs.join(",")).is_empty());
     let ended = [
         r#"{"at_ms":9,"do":"crash","node":"node-0"}"#,
         r#"{"at_ms":9,"do":"pause","node":"node-1"}"#,

@@ -99,7 +99,7 @@ pub(super) fn split_after_field<'t>(text: &'t str, field: &str) -> (&'t str, &'t
     text.split_at(text[value..].find('"').map_or(text.len(), |length| value + length + 1))
 }
 
-/// Appends a command with its operation and its client, or null if the bytes are no command.
+/// Appends a command with its operation and its client, or null if the bytes are not a command.
 fn command(out: &mut String, bytes: &[u8]) {
     match kv::KvCommand::decode(bytes) {
         Ok(command) => out.push_str(&json::text(&command)),

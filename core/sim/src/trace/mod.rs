@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn key_moments_are_no_part_of_a_trace() {
+    fn key_moments_are_not_part_of_a_trace() {
         let start = |fields: &str| {
             let text = format!(r#"{{"version":1,"nodes":1,"until_ms":9{fields}}}"#);
             let mut out = String::new();

@@ -61,7 +61,7 @@ impl RecordedLine {
             Some(fields) => {
                 fields.iter().try_for_each(|(name, value)| check_plausible(name, value, nodes))?
             }
-            None => return Err("the line is no object".to_owned()),
+            None => return Err("the line is not an object".to_owned()),
         }
         Ok(RecordedLine(value))
     }
@@ -92,7 +92,7 @@ fn check_plausible(name: &str, value: &Value, nodes: u32) -> Result<(), String> 
             Err(format!("{name}: expected a smaller number"))
         }
         Value::String(text) if text.parse().is_ok_and(|NodeId(number)| number >= nodes) => {
-            Err(format!("{name}: {text} is no node of this record"))
+            Err(format!("{name}: {text} is not a node of this record"))
         }
         Value::Array(items) => items.iter().try_for_each(|item| check_plausible(name, item, nodes)),
         Value::Object(fields) if name != "admitted" => {

@@ -186,7 +186,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Converts the time of a line to that of the record, which continues from one part to the next.
+    /// Converts the time of a line to the record's time, which continues from one part to the next.
     fn moment(&mut self, t: Micros) -> Micros {
         let at = self.began + t;
         at - *self.zero.get_or_insert(at)

@@ -60,11 +60,11 @@ impl Watched {
         for event in events.drain(..) {
             let mut lines: Vec<String> =
                 line_of(&event, self.run.world(), &mut self.done).into_iter().collect();
-            let begins_anew = matches!(
+            let starts_again = matches!(
                 event.kind,
                 EventKind::Restart { .. } | EventKind::Snapshot { origin: SnapshotOrigin::Installed, .. }
             );
-            if begins_anew && let Some(id) = event.node {
+            if starts_again && let Some(id) = event.node {
                 lines.push(view(event.at, self.run.world().machine(id).expect("it is there")));
             }
             all.extend(lines);
@@ -259,7 +259,7 @@ fn the_checks_find_a_violation_in_a_recording() {
     let empty = r#"{"t_us":5,"ev":"restart","node":"node-1","term":0,"voted_for":null,"last_index":0,"last_term":0,"snapshot_index":0}"#;
     let late_vote = r#"{"t_us":5,"ev":"vote","node":"node-1","term":4,"for":"node-2"}"#;
     let cases: &[(&[String], &[&str])] = &[
-        // Raft promises nothing about a disk that is lost as a whole.
+        // Raft guarantees nothing about a disk that is lost as a whole.
         (&[crash.clone(), empty.to_owned()], &[]),
         (&[crash.clone(), restart(99)], &["durability"]),
         (
@@ -293,10 +293,10 @@ fn the_checks_find_a_violation_in_a_recording() {
 fn an_impossible_line_is_refused() {
     for (line, expected) in [
         ("", "column 1: the text ends before the value does"),
-        ("[]", "the line is no object"),
+        ("[]", "the line is not an object"),
         (
             r#"{"t_us":2,"ev":"commit","node":"node-3","term":5,"index":1}"#,
-            "node: node-3 is no node of this record",
+            "node: node-3 is not a node of this record",
         ),
         (r#"{"t_us":2,"ev":"commit","node":"node-0","term":5}"#, "missing field `index`"),
         (
@@ -335,7 +335,7 @@ fn an_impossible_line_is_refused() {
     let problem = Reader::new().line(r#"{"t_us":0,"ev":"commit","node":"node-0","term":5,"index":1}"#);
     assert_eq!(problem, Err("a trace begins with the line \"start\"".to_owned()));
     let problem = Reader::new().line(&START.replace("node-2", "node-4294967295"));
-    assert_eq!(problem, Err("id: node-4294967295 is no node of this record".to_owned()));
+    assert_eq!(problem, Err("id: node-4294967295 is not a node of this record".to_owned()));
 }
 
 /// The trace of a simulation contains its scenario, and shows whether the trace is complete.

@@ -147,7 +147,7 @@ mod command {
         Form { command: Some(store::CommandBytes(bytes.clone())) }.serialize(serializer)
     }
 
-    /// Reads a command; null, for bytes that are no command, becomes an empty one.
+    /// Reads a command; null, for bytes that are not a command, becomes an empty one.
     pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Bytes, D::Error> {
         let Form { command } = Form::deserialize(deserializer)?;
         Ok(command.map_or_else(|| Bytes::from([]), |store::CommandBytes(bytes)| bytes))

@@ -51,7 +51,7 @@ pub enum InitialError {
     },
     /// A server is in an earlier term than its last entry.
     #[error(
-        "{node} is in term {term}, but has term {} at index {}: a server's term is never below that of its last entry",
+        "{node} is in term {term}, but has term {} at index {}: a server's term is never below its last entry's term",
         .last.term, .last.index
     )]
     TermBelowLog {
@@ -63,7 +63,7 @@ pub enum InitialError {
         last: EntryId,
     },
     /// A server has voted in term 0.
-    #[error("{node} has voted, but is in term 0: the first election is that of term 1")]
+    #[error("{node} has voted, but is in term 0: the first election is in term 1")]
     VoteWithoutTerm {
         /// The server with this vote.
         node: NodeId,

@@ -59,7 +59,7 @@ fn a_command_can_expire_an_election_timer() {
     assert_eq!(why, format!("{leader} leads, and has no election timer"));
 }
 
-/// Spread timers differ by a large part of the range. The smallest gap is that of an even spread.
+/// Spread timers differ by a large part of the range. The smallest gap is the same as in an even spread.
 #[test]
 fn spread_timers_lie_far_apart() {
     let mut lab = Lab::new(5);

@@ -76,7 +76,7 @@ fn sessions_expire_by_the_time_of_the_log() {
 /// A client that returns after its session expired cannot know whether its request was done. After that it has a new
 /// session.
 #[test]
-fn a_client_that_was_forgotten_begins_anew() {
+fn a_client_that_was_forgotten_starts_again() {
     let mut lab = after_a_late_copy(Vec::new());
     append(&mut lab, "a", "3");
     lab.run_ms(300);
