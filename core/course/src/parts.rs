@@ -1,5 +1,7 @@
 //! The parts of the page that a lesson introduces one by one: panels, marks and actions.
 
+use mini_raft_sim::scenario_reader::Action;
+
 /// A panel, a mark or an action of the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
@@ -102,24 +104,26 @@ impl Part {
         ("laboratory", Part::Laboratory),
     ];
 
-    /// Returns the part with which a student does this act, as `do` of a step names it.
-    pub fn of_act(act: &str) -> Part {
-        match act {
-            "crash" | "restart" => Part::Power,
-            "cut" | "heal" | "partition" => Part::Cuts,
-            "drop" | "hold" | "release" | "duplicate" | "delay" => Part::MessageActions,
-            "timeout" => Part::Timeout,
-            "pause" | "resume" => Part::Pause,
-            "transfer" => Part::Transfer,
-            "wipe" => Part::Wipe,
-            "snapshot" => Part::Snapshot,
-            "members" => Part::Members,
-            "disk" | "clock" => Part::Hardware,
-            "set" => Part::Requests,
-            "get" => Part::Reads,
-            "append" => Part::Appends,
-            "delete" | "cas" => Part::OtherOperations,
-            _ => Part::Laboratory,
+    /// Returns the part with which a student performs this action.
+    pub fn of_action(action: Action) -> Part {
+        match action {
+            Action::Crash | Action::Restart => Part::Power,
+            Action::Cut | Action::Heal | Action::Partition => Part::Cuts,
+            Action::Drop | Action::Hold | Action::Release | Action::Duplicate | Action::Delay => {
+                Part::MessageActions
+            }
+            Action::Timeout => Part::Timeout,
+            Action::Pause | Action::Resume => Part::Pause,
+            Action::Transfer => Part::Transfer,
+            Action::Wipe => Part::Wipe,
+            Action::Snapshot => Part::Snapshot,
+            Action::Members => Part::Members,
+            Action::Disk | Action::Clock => Part::Hardware,
+            Action::Set => Part::Requests,
+            Action::Get => Part::Reads,
+            Action::Append => Part::Appends,
+            Action::Delete | Action::Cas => Part::OtherOperations,
+            Action::Network | Action::Timers | Action::Chance => Part::Laboratory,
         }
     }
 }

@@ -1,11 +1,10 @@
 //! The reasons of Raft that the page can draw. A lesson or a common question chooses one with its field `shows`.
 
 use mini_raft_sim::scenario_reader::Object;
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer, de};
 
 /// A picture of why something happens. It names no servers: the page finds them in the run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reason {
     /// The servers that have the last committed entry, those that can elect a leader, and those that are in both groups.
     Majorities,
@@ -35,5 +34,15 @@ impl Reason {
     /// Reads `shows` of a page, a prediction or a task.
     pub(crate) fn read(object: &Object<'_>) -> Option<Reason> {
         object.given("shows")?.choice("picture", Reason::NAMES)
+    }
+}
+
+impl<'de> Deserialize<'de> for Reason {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Reason, D::Error> {
+        let name = String::deserialize(deserializer)?;
+        match Reason::NAMES.into_iter().find(|(known, _)| *known == name) {
+            Some((_, reason)) => Ok(reason),
+            None => Err(de::Error::custom(format!("unknown picture {name}"))),
+        }
     }
 }

@@ -272,8 +272,8 @@ impl Attempt {
 
     /// The actions that the lesson itself uses in the run of the current page.
     pub fn needed_actions(&self) -> Parts {
-        let acts = self.script().steps.iter().map(|step| scenario_reader::Action::of(&step.command).as_str());
-        acts.map(Part::of_act).fold(Parts::default(), Parts::with)
+        let actions = self.script().steps.iter().map(|step| scenario_reader::Action::of(&step.command));
+        actions.map(Part::of_action).fold(Parts::default(), Parts::with)
     }
 
     /// What the lesson does from the current page on: the rest of this page's run, and before the tasks their solutions.

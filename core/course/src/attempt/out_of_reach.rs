@@ -4,6 +4,7 @@
 //! A judge knows only the logic of a condition. What is found here is certain unless a disk is wiped, but not complete.
 
 use mini_raft_protocol::{AppendOutcome, Body, Index, Message, NodeId, ProgressState, RoleName, Term};
+use mini_raft_sim::cluster::event::MessageKind;
 use mini_raft_sim::cluster::{Machine, NetworkPayload, World};
 use mini_raft_sim::scenario::{Check, EntryIs, EventLike};
 use mini_raft_sim::servers::running;
@@ -57,7 +58,7 @@ pub(super) fn obstacle(check: &Check, world: &World) -> Option<Obstacle> {
 /// Returns why no event like this can happen any more, if it names a snapshot or a term that is past.
 fn of_event(event: &EventLike, world: &World) -> Option<Obstacle> {
     let fields = event.fields();
-    if fields.get("kind").is_some_and(|kind| kind == "install-snapshot")
+    if fields.get("kind").is_some_and(|kind| kind == MessageKind::InstallSnapshot.as_str())
         && let Some(to) = fields.get("to").and_then(|name| name.as_str()?.parse().ok())
         && let Some(last) = fields.get("last_included_index").and_then(|index| index.as_u64())
         && !may_get_snapshot(to, Index(last), world)

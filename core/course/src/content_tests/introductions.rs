@@ -145,11 +145,11 @@ fn pages_are_short() {
 
 /// Returns the parts of the page with which a student gives this command.
 fn parts_for(command: &Command) -> Vec<Part> {
-    let act = Part::of_act(Action::of(command).as_str());
+    let part = Part::of_action(Action::of(command));
     match command {
-        Command::Request { to: Target::Leader, once: false, .. } => vec![act, Part::Requests],
-        Command::Request { .. } => vec![act, Part::Requests, Part::RequestOptions],
-        _ => vec![act],
+        Command::Request { to: Target::Leader, once: false, .. } => vec![part, Part::Requests],
+        Command::Request { .. } => vec![part, Part::Requests, Part::RequestOptions],
+        _ => vec![part],
     }
 }
 

@@ -62,7 +62,8 @@ fn every_crash_and_cut_in_a_story_gets_a_caption_at_once() {
     for (entry, run) in runs() {
         let (from, key_moment) = entry.span();
         for step in entry.scenario().steps.iter().filter(|step| from < step.at && step.at < key_moment) {
-            let is_fault = matches!(Action::of(&step.command).as_str(), "crash" | "cut" | "partition");
+            let is_fault =
+                matches!(Action::of(&step.command), Action::Crash | Action::Cut | Action::Partition);
             let soon = step.at..=step.at + DELAY_MAX;
             if is_fault && !run.story.iter().any(|caption| soon.contains(&caption.at())) {
                 untold.push((&entry.id, step.at));

@@ -277,8 +277,9 @@ impl<'a> Screen<'a> {
             }
         }
         marks.sort_unstable();
-        let saved =
-            Vec::from_iter(slide_logs(self.session, &self.scene, &[]).pictures.into_iter().map(|it| it.kind));
+        let saved = Vec::from_iter(
+            slide_logs(self.session, &self.scene, &[]).pictures.into_iter().map(|it| it.kind.name()),
+        );
         let holds = saved.iter().copied().eq(marks.iter().map(|it| it.2).chain(["logs"]));
         self.agree("entries in the picture", holds, &(saved, marks));
     }
@@ -507,7 +508,7 @@ fn a_saved_picture_of_a_message_log_has_the_entries_of_the_screen() {
     let saved = slide_logs(&session, &Scene::default(), &[])
         .pictures
         .into_iter()
-        .map(|it| it.kind)
+        .map(|it| it.kind.name())
         .filter(|kind| *kind != "logs");
     let [mut shown, mut saved] = [Vec::from_iter(shown), Vec::from_iter(saved)];
     shown.sort_unstable();

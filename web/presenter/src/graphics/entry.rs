@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::term_colour::hue;
 
 /// What the border and the fill of an entry say.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Mark {
     /// Pale: nothing is said about its commit, as in a message or in the choices of a question.
     #[default]

@@ -52,7 +52,7 @@ impl PageSession {
         let Some(entry) = run.faq_entry else { return Parts::default() };
         let mut parts = entry.introduced();
         for step in &run.scenario.steps {
-            parts = parts.with(Part::of_act(Action::of(&step.command).as_str()));
+            parts = parts.with(Part::of_action(Action::of(&step.command)));
             if matches!(step.command, Command::Request { to: Target::Node(_), .. }) {
                 parts = parts.with(Part::RequestOptions);
             }

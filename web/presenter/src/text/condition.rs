@@ -2,6 +2,7 @@
 
 use mini_raft_core::raft::{Body, NodeId, RoleName};
 use mini_raft_core::scenario::{Check, EntryIs, EventLike, LeaderIs, RunningAre};
+use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Flight, Machine, NetworkPayload, Status, World};
 use serde_json::Value;
 
@@ -144,7 +145,8 @@ fn present_copies(wanted: &EntryIs, world: &World) -> Option<String> {
 }
 
 fn is_snapshot_delivery(event: &EventLike) -> bool {
-    event.ev() == "deliver" && event.fields().get("kind").is_some_and(|kind| kind == "install-snapshot")
+    event.ev() == "deliver"
+        && event.fields().get("kind").is_some_and(|kind| kind == MessageKind::InstallSnapshot.as_str())
 }
 
 fn present_snapshot(world: &World) -> String {

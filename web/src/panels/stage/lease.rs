@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use leptos::prelude::*;
-use mini_raft_presenter::panels::stage::lease::Bar;
+use mini_raft_presenter::panels::stage::lease::{Bar, BarKind};
 use mini_raft_presenter::{t, text};
 
 use crate::state::use_shared;
@@ -32,12 +32,12 @@ pub(super) fn LeaseBars() -> impl IntoView {
 
 /// A bar below its words, so that no line crosses them.
 fn bar(bar: Bar) -> impl IntoView {
-    let has_key = bar.kind == "successor" && bar.overlap.is_some();
+    let has_key = bar.kind == BarKind::Successor && bar.overlap.is_some();
     // Translators: the legend of the red area in which a lease outlasts an election. Keep it short.
     let key = has_key.then(|| view! { <span class="lease-key">{t!("unsafe reads")}</span> });
     view! {
         <div class="lease-words"><b>{named(&bar.name)}</b><span>{bar.words}</span>{key}</div>
-        <div class=format!("lease-bar {}", bar.kind) data-hue=bar.hue style=("--from", percent(bar.span.start)) style=("--to", percent(bar.span.end))>
+        <div class=format!("lease-bar {}", bar.kind.class()) data-hue=bar.hue style=("--from", percent(bar.span.start)) style=("--to", percent(bar.span.end))>
             {bar.overlap.map(overlap_area)}
         </div>
     }

@@ -35,7 +35,7 @@ fn picture(picture: Picture) -> impl IntoView {
         <g
             role=role
             aria-label=sentence
-            data-picture=picture.kind
+            data-picture=picture.kind.name()
             data-client=picture.client
             data-hue=picture.hue
             transform=picture.transform

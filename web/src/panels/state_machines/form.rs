@@ -40,7 +40,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     });
     // A hidden form keeps Set, so that the list is never empty.
     let is_offered =
-        move |choice: &Operation| *choice == Operation::Set || shared.shows(Part::of_act(choice.name()));
+        move |choice: &Operation| *choice == Operation::Set || shared.shows(Part::of_action(choice.action()));
     let offered = move || Operation::ALL.into_iter().filter(is_offered).collect::<Vec<_>>();
     effect(move || {
         // An earlier lesson may not offer the selected operation.

@@ -7,6 +7,7 @@ use mini_raft_course::attempt::{Action, Attempt, Page};
 use mini_raft_course::parts::Part;
 use mini_raft_course::progress::LessonProgress;
 use mini_raft_course::syllabus::{LAST_ESSENTIAL, Syllabus};
+use mini_raft_sim::scenario_reader;
 
 use super::checklist::{PartView, TaskState, checklist};
 use super::strings;
@@ -290,7 +291,10 @@ fn page_text(open: &OpenLesson, action: Action, session: &PageSession) -> String
 fn task_rule(task: &Task, session: &PageSession) -> String {
     let mut actions = Vec::new();
     for forbidden in &task.forbid {
-        if session.course.parts().is_some_and(|parts| parts.has(Part::of_act(forbidden.act))) {
+        let action = scenario_reader::Action::ALL.iter().find(|action| action.as_str() == forbidden.act);
+        if let Some(&action) = action
+            && session.course.parts().is_some_and(|parts| parts.has(Part::of_action(action)))
+        {
             actions.push(text::condition::action(forbidden.act));
         }
     }

@@ -95,7 +95,7 @@ mod tests {
         let pictures = drawing(&scene(session, Parts::ALL), &[]).badges;
         pictures
             .into_iter()
-            .filter(|picture| picture.kind == "reason")
+            .filter(|picture| picture.kind.name() == "reason")
             .map(|picture| picture.sentence)
             .collect()
     }

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::Term;
 use mini_raft_course::parts::{Part, Parts};
 
-use super::figure::{BASELINE, Figure, Picture, Tone, WRAP_RATIO, rows_below_middle, transform};
+use super::figure::{BASELINE, Figure, Picture, PictureKind, Tone, WRAP_RATIO, rows_below_middle, transform};
 use super::scene::Scene;
 use crate::analysis::tally::{Answer, Count};
 use crate::cluster_view::nodes::NodeView;
@@ -204,21 +204,16 @@ impl Badge {
         let height = if rows == 1 { ONE_ROW_BADGE_HEIGHT } else { BADGE_HEIGHT };
         let is_enough = self.counts.iter().all(|row| row.count.is_enough());
         let (kind, class) = match self.tags.first() {
-            Some(tag) => ("tag", tag.tone.class()),
-            None if is_enough => ("count", "count-box count-enough"),
-            None => ("count", "count-box"),
+            Some(tag) => (PictureKind::Tag, tag.tone.class()),
+            None if is_enough => (PictureKind::Count, "count-box count-enough"),
+            None => (PictureKind::Count, "count-box"),
         };
         let background = Rectangle { centre: Point::default(), width, height };
         figures.insert(0, Figure::rounded(class, background, CORNER_RADIUS));
 
         let centre = Point { y: place.top() + height * scale / 2.0, ..place.centre };
-        let picture = Picture {
-            kind,
-            hue: self.hue,
-            transform: transform(centre, scale),
-            figures,
-            ..Picture::default()
-        };
+        let picture =
+            Picture { hue: self.hue, transform: transform(centre, scale), figures, ..Picture::empty(kind) };
         (picture, Rectangle { centre, width: width * scale, height: height * scale })
     }
 

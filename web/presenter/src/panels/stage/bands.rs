@@ -1,7 +1,7 @@
 //! Draws a group of servers as a band behind them, with its label in the nearest free corner of the stage.
 
 use super::drawing::polygon;
-use super::figure::{BASELINE, Figure, Picture, rows_below_middle, transform};
+use super::figure::{BASELINE, Figure, Picture, PictureKind, rows_below_middle, transform};
 use super::two_groups::{Band, BandLook};
 use crate::graphics::plane::{Point, Rectangle, line};
 use crate::graphics::text_width::text_width;
@@ -42,7 +42,7 @@ fn place_label(geometry: &Geometry, band: &Band, near: Point, taken: &mut Vec<Re
         if let Some(area) = free.min_by(|a, b| a.distance(near).total_cmp(&b.distance(near))) {
             taken.push(area);
             let transform = transform(area.centre, zoom);
-            return Some(Picture { kind: band.look.name(), transform, figures, ..Picture::default() });
+            return Some(Picture { transform, figures, ..Picture::empty(PictureKind::Band(band.look)) });
         }
     }
     None
@@ -85,7 +85,7 @@ fn picture(geometry: &Geometry, band: &Band) -> Picture {
         }
     };
     let transform = Some(format!("scale({:.4})", geometry.scale));
-    Picture { kind: band.look.name(), sentence: band.sentence(), transform, figures, ..Picture::default() }
+    Picture { sentence: band.sentence(), transform, figures, ..Picture::empty(PictureKind::Band(band.look)) }
 }
 
 fn unscaled_centre(geometry: &Geometry, node: u32) -> Point {

@@ -3,7 +3,7 @@
 use mini_raft_course::reason::Reason;
 use mini_raft_course::sites::Site;
 
-use super::figure::{BASELINE, Figure, Picture, transform};
+use super::figure::{BASELINE, Figure, Picture, PictureKind, transform};
 use super::scene::Moment;
 use crate::analysis::distance::distances;
 use crate::graphics::plane::{Point, Rectangle};
@@ -41,7 +41,8 @@ pub(super) fn distance_views(moment: &Moment, sites: &[Site]) -> Vec<DistanceVie
 
 impl DistanceView {
     pub(super) fn draw(&self, geometry: &Geometry) -> Picture {
-        let mut picture = Picture { kind: "distance", sentence: self.sentence.clone(), ..Picture::default() };
+        let mut picture =
+            Picture { sentence: self.sentence.clone(), ..Picture::empty(PictureKind::Distance) };
         if let Some(place) = self.place {
             let (width, _) = DISTANCE_SIZE;
             picture.transform = transform(place.centre, geometry.site_scale());

@@ -3,7 +3,9 @@
 use super::badge::{Badge, Row};
 use super::bands::{band_labels, band_pictures};
 use super::clients::{ClientView, LINES_MAX, STATUS_LINE};
-use super::figure::{BASELINE, Figure, NARROWEST, Picture, WRAP_RATIO, rows_below_middle, transform};
+use super::figure::{
+    BASELINE, Figure, NARROWEST, Picture, PictureKind, WRAP_RATIO, rows_below_middle, transform,
+};
 use super::groups::{GroupKind, GroupView, SiteView};
 use super::scene::Scene;
 use super::servers::Face;
@@ -47,7 +49,7 @@ pub fn drawing(scene: &Scene, badges: &[Badge]) -> Drawing {
     badges.extend(scene.faces.iter().filter_map(spoken_report));
     if !scene.reason_sentences.is_empty() {
         let sentence = text::sentences(&scene.reason_sentences);
-        badges.push(Picture { kind: "reason", sentence, ..Picture::default() });
+        badges.push(Picture { sentence, ..Picture::empty(PictureKind::Reason) });
     }
 
     let mut background = band_pictures(geometry, &scene.bands);
@@ -78,7 +80,7 @@ pub fn drawing(scene: &Scene, badges: &[Badge]) -> Drawing {
             .borders
             .iter()
             .filter(|piece| !client_areas.iter().any(|area| area.is_crossed_by(piece)));
-        background.push(lines("crack", "crack", pieces));
+        background.push(lines(PictureKind::Border, "crack", pieces));
     }
     draw_clients(scene, &mut background);
     taken.extend(client_areas);
@@ -91,7 +93,7 @@ fn spoken_report(face: &Face) -> Option<Picture> {
     let report = face.report.as_ref()?;
     let counts = face.counts.iter().map(Row::sentence);
     let sentence = text::sentences(report.sentences.iter().cloned().chain(counts));
-    Some(Picture { kind: "report", sentence, ..Picture::default() })
+    Some(Picture { sentence, ..Picture::empty(PictureKind::Report) })
 }
 
 fn client_areas(scene: &Scene) -> Vec<Rectangle> {
@@ -127,7 +129,7 @@ fn draw_clients(scene: &Scene, pictures: &mut Vec<Picture>) {
             Vec::new()
         };
         pictures.push(Picture {
-            kind: "client",
+            kind: PictureKind::Client,
             sentence: client.sentence(),
             client: Some(client.name.clone()),
             hue: None,
@@ -136,7 +138,7 @@ fn draw_clients(scene: &Scene, pictures: &mut Vec<Picture>) {
         });
         if let Some(server) = client.server {
             let way = geometry.client_way(RouteEnd::Client(position), RouteEnd::Node(server.0));
-            let kind = if client.is_wrong { "wrong" } else { "way" };
+            let kind = if client.is_wrong { PictureKind::WrongClientLine } else { PictureKind::ClientLine };
             let picture = lines(kind, "client-line", way.iter());
             if !pictures.contains(&picture) {
                 pictures.push(picture);
@@ -146,12 +148,12 @@ fn draw_clients(scene: &Scene, pictures: &mut Vec<Picture>) {
 }
 
 fn lines<'a>(
-    kind: &'static str,
+    kind: PictureKind,
     class: &'static str,
     pieces: impl Iterator<Item = &'a LineSegment>,
 ) -> Picture {
     let path = pieces.map(|piece| line(piece.from, piece.to)).collect();
-    Picture { kind, figures: vec![Figure::Path(class, path)], ..Picture::default() }
+    Picture { figures: vec![Figure::Path(class, path)], ..Picture::empty(kind) }
 }
 
 pub(super) fn polygon(points: &[Point]) -> String {
@@ -164,16 +166,15 @@ fn site(geometry: &Geometry, position: usize, site: &SiteView) -> Picture {
     let areas = geometry.sites.iter().filter(|area| area.site == position);
     let path = areas.map(|area| polygon(&area.outline)).collect();
     let figures = vec![Figure::Path(SITE_TINTS[position % SITE_TINTS.len()], path)];
-    Picture { kind: "site", sentence: site.sentence.clone(), figures, ..Picture::default() }
+    Picture { sentence: site.sentence.clone(), figures, ..Picture::empty(PictureKind::Site) }
 }
 
 fn site_name(geometry: &Geometry, site: &SiteView, centre: Point) -> Picture {
     let (width, _) = SITE_NAME_SIZE;
     Picture {
-        kind: "site-name",
         transform: transform(centre, geometry.site_scale()),
         figures: vec![Figure::line("subject", &site.name, Point { x: 0.0, y: BASELINE }, width)],
-        ..Picture::default()
+        ..Picture::empty(PictureKind::SiteName)
     }
 }
 
@@ -187,7 +188,7 @@ fn side(geometry: &Geometry, position: usize, group: &GroupView) -> Picture {
         };
         figures.push(Figure::Path("tint", path));
     }
-    Picture { kind: group.kind.name(), sentence: group.sentence(), figures, ..Picture::default() }
+    Picture { sentence: group.sentence(), figures, ..Picture::empty(PictureKind::Group(group.kind)) }
 }
 
 /// Returns the area of the largest group, which has no outline: the whole stage, with a hole for each other group.

@@ -1,6 +1,9 @@
 //! The paths and words of which the pictures on the stage consist. Their colours come from the style sheet.
 
+use super::groups::GroupKind;
 use super::shapes::rounded_path;
+use super::two_groups::BandLook;
+use crate::graphics::entry::Mark;
 use crate::graphics::plane::{Point, Rectangle, translate};
 use crate::graphics::text_width::{fitted, text_width};
 use crate::stage_layout::geometry::TEXT_SIZE;
@@ -13,10 +16,9 @@ pub(super) const WRAP_RATIO: f64 = 1.15;
 pub(super) const BASELINE: f64 = 4.3;
 
 /// A group of figures that says one thing.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Picture {
-    /// What it is, for `data-picture`.
-    pub kind: &'static str,
+    pub kind: PictureKind,
     /// What it says, for screen readers. Empty if another picture says that.
     pub sentence: String,
     /// The name of the client that it shows.
@@ -26,6 +28,71 @@ pub struct Picture {
     pub transform: Option<String>,
     /// Its parts, the lowest first.
     pub figures: Vec<Figure>,
+}
+
+impl Picture {
+    pub(super) fn empty(kind: PictureKind) -> Picture {
+        Picture {
+            kind,
+            sentence: String::new(),
+            client: None,
+            hue: None,
+            transform: None,
+            figures: Vec::new(),
+        }
+    }
+}
+
+/// What a picture shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum PictureKind {
+    Band(BandLook),
+    Group(GroupKind),
+    /// A log entry on a slide.
+    Entry(Mark),
+    /// A badge with words.
+    Tag,
+    /// A badge that only counts servers.
+    Count,
+    Client,
+    /// The line from a client to its server.
+    ClientLine,
+    /// That line, if the client is marked as wrong.
+    WrongClientLine,
+    /// The border between groups of servers.
+    Border,
+    Site,
+    SiteName,
+    Distance,
+    /// The words around the entries on a slide.
+    Logs,
+    /// Why something happens, for screen readers only.
+    Reason,
+    /// A report about a server, for screen readers only.
+    Report,
+}
+
+impl PictureKind {
+    /// Returns the value of `data-picture`.
+    pub fn name(self) -> &'static str {
+        match self {
+            PictureKind::Band(look) => look.name(),
+            PictureKind::Group(kind) => kind.name(),
+            PictureKind::Entry(mark) => mark.name(),
+            PictureKind::Tag => "tag",
+            PictureKind::Count => "count",
+            PictureKind::Client => "client",
+            PictureKind::ClientLine => "way",
+            PictureKind::WrongClientLine => "wrong",
+            PictureKind::Border => "crack",
+            PictureKind::Site => "site",
+            PictureKind::SiteName => "site-name",
+            PictureKind::Distance => "distance",
+            PictureKind::Logs => "logs",
+            PictureKind::Reason => "reason",
+            PictureKind::Report => "report",
+        }
+    }
 }
 
 /// A part of a picture, with its CSS class.

@@ -25,7 +25,7 @@ pub struct GroupView {
 }
 
 /// What the servers of a group have in common.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum GroupKind {
     /// A side of a partition.
     Side,

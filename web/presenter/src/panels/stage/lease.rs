@@ -28,10 +28,30 @@ pub struct LeaseView {
     pub sentences: Vec<String>,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum BarKind {
+    /// The time in which the followers refuse to vote.
+    Promise,
+    /// The lease itself.
+    Holder,
+    /// The time in which another server leads.
+    Successor,
+}
+
+impl BarKind {
+    /// Returns its class in the style sheet.
+    pub fn class(self) -> &'static str {
+        match self {
+            BarKind::Promise => "promise",
+            BarKind::Holder => "holder",
+            BarKind::Successor => "successor",
+        }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Bar {
-    /// What it is, as a class for the style sheet.
-    pub kind: &'static str,
+    pub kind: BarKind,
     pub name: String,
     pub words: String,
     pub span: Range<u8>,
@@ -68,7 +88,7 @@ fn lay_out(moment: &Moment, lease: &Lease) -> LeaseView {
 
     let mut bars = vec![
         Bar {
-            kind: "promise",
+            kind: BarKind::Promise,
             // Translators: the name of a bar: the time for which the followers promise not to vote. Keep it short.
             name: tr!("others promise"),
             words: text::lease::promise(lease.promise),
@@ -77,7 +97,7 @@ fn lay_out(moment: &Moment, lease: &Lease) -> LeaseView {
             overlap: None,
         },
         Bar {
-            kind: "holder",
+            kind: BarKind::Holder,
             name: tr!("{server}’s lease", server = lease.holder),
             words: text::lease::length(lease.length),
             span: 0..place(&axis, lease.end()),
@@ -87,7 +107,7 @@ fn lay_out(moment: &Moment, lease: &Lease) -> LeaseView {
     ];
     if let Some(successor) = lease.successor {
         bars.push(Bar {
-            kind: "successor",
+            kind: BarKind::Successor,
             name: tr!("{server} leads", server = successor.id),
             words: tr!("elected after {time}", time = text::lease::seconds(successor.since - lease.start)),
             span: place(&axis, successor.since)..100,

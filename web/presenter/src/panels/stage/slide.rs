@@ -3,7 +3,7 @@
 use mini_raft_core::raft::Index;
 use mini_raft_course::parts::Parts;
 
-use super::figure::{Figure, Picture, rows_below_middle};
+use super::figure::{Figure, Picture, PictureKind, rows_below_middle};
 use super::note::{Report, reports};
 use super::scene::Scene;
 use crate::analysis::data::{Repeat, repeat};
@@ -196,7 +196,7 @@ impl Table<'_> {
         if has_crown || label != term {
             figures.push(Figure::text("slide-label", &term, corner, SMALL_FONT));
         }
-        Picture { kind: entry.mark.name(), hue: hue(entry.term), figures, ..Picture::default() }
+        Picture { hue: hue(entry.term), figures, ..Picture::empty(PictureKind::Entry(entry.mark)) }
     }
 
     /// Returns the words in the middle of an entry: its content, or else its term.
@@ -246,7 +246,7 @@ impl Table<'_> {
         }
 
         let mut pictures = self.entries;
-        pictures.push(Picture { kind: "logs", figures: self.words, ..Picture::default() });
+        pictures.push(Picture { figures: self.words, ..Picture::empty(PictureKind::Logs) });
         SlideLogs { size: (width.ceil(), at.y + CELL / 2.0), pictures }
     }
 }

@@ -422,7 +422,7 @@ fn a_saved_picture_has_every_entry_and_hatches_those_that_could_be_lost() {
         &what_if_view(session.world(), Overlays::of_letters("F")).safe,
     );
     let marks =
-        logs.pictures.iter().map(|it| (it.kind, format!("{:?}", it.figures).contains("slide-unsafe")));
+        logs.pictures.iter().map(|it| (it.kind.name(), format!("{:?}", it.figures).contains("slide-unsafe")));
     assert!(format!("{logs:?}").contains("It has counted only itself."));
     let committed = ("committed", false);
     assert_eq!(Vec::from_iter(marks), [committed, committed, committed, ("open", true), ("logs", false)]);
@@ -434,8 +434,11 @@ fn sites_are_named_and_spoken_and_go_away_with_their_run() {
     let mut sites_at = |link: &str| {
         session.update(Msg::OpenLink(link.to_owned()));
         let pictures = drawing(&scene(&session, Parts::ALL), &[]).background;
-        let names = pictures.iter().filter(|it| it.kind == "site-name").count();
-        (names, Vec::from_iter(pictures.into_iter().filter(|it| it.kind == "site").map(|it| it.sentence)))
+        let names = pictures.iter().filter(|it| it.kind.name() == "site-name").count();
+        (
+            names,
+            Vec::from_iter(pictures.into_iter().filter(|it| it.kind.name() == "site").map(|it| it.sentence)),
+        )
     };
     let (names, sentences) = sites_at("#lesson=16.6");
     assert_eq!((names, &*sentences[1]), (2, "The site West has node-3 and node-4."));

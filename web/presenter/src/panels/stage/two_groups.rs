@@ -38,7 +38,7 @@ pub struct Band {
 }
 
 /// The groups have no colours, because a colour means a term.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BandLook {
     Tinted,
     Outlined,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use mini_raft_core::kv::Op;
+use mini_raft_sim::scenario_reader::Action;
 
 use crate::t;
 
@@ -23,12 +24,17 @@ impl Operation {
 
     /// Returns the name in `do` of a step. It is also the value of its option, by which scripts choose it.
     pub fn name(self) -> &'static str {
+        self.action().as_str()
+    }
+
+    /// Returns the action of a step that sends this operation.
+    pub fn action(self) -> Action {
         match self {
-            Operation::Set => "set",
-            Operation::Get => "get",
-            Operation::Delete => "delete",
-            Operation::Cas => "cas",
-            Operation::Append => "append",
+            Operation::Set => Action::Set,
+            Operation::Get => Action::Get,
+            Operation::Delete => Action::Delete,
+            Operation::Cas => Action::Cas,
+            Operation::Append => Action::Append,
         }
     }
 
