@@ -7,8 +7,8 @@ use mini_raft_sim::text::from_utf8;
 use crate::history::{EventKind, History};
 use crate::message::Message;
 use crate::read::{
-    Answer, BLANK, Decoded, Guesses, Header, Json, Lines, Link, Mapping, Operation, ReadError, Record, Send,
-    decode, shown,
+    Answer, BLANK, Decoded, Guesses, Header, Json, Lines, Link, Mapping, Operation, ReadError, Record,
+    SendRecord, decode, printable,
 };
 use crate::report::{Finding, Report};
 use crate::rules::{At, Gap, Judge, Route};
@@ -347,7 +347,7 @@ impl Audit {
     }
 
     /// Judges a message, and returns its position in the judge's messages.
-    fn judge_send(&mut self, send: &Send<'_>) -> Result<usize, ReadError> {
+    fn judge_send(&mut self, send: &SendRecord<'_>) -> Result<usize, ReadError> {
         let at = self.now;
         let position = self.judge.messages.len();
         let reply_to = send.reply_to.map(|id| self.position_of_message(id)).transpose()?;
@@ -375,7 +375,7 @@ impl Audit {
             }
         }
         if decoded.message == Message::Other && self.first_unknown.is_none() {
-            self.first_unknown = Some((at.line, shown(send.name)));
+            self.first_unknown = Some((at.line, printable(send.name)));
         }
         self.judge.send(at, route, &decoded, send.body);
         if let Some(history) = &mut self.history {
@@ -387,7 +387,7 @@ impl Audit {
     /// Tells the traffic of clients, which servers may also forward to each other, from the messages of Raft.
     ///
     /// Positions from `servers` on are clients. A *gap* is a reason why some rules cannot be checked.
-    fn decode<'a>(&mut self, send: &Send<'a>, route: &Route) -> Decoded<'a> {
+    fn decode<'a>(&mut self, send: &SendRecord<'a>, route: &Route) -> Decoded<'a> {
         let servers = self.judge.servers();
         let link = self.judge.link(route);
         if route.src >= servers || route.dest >= servers {
@@ -396,7 +396,7 @@ impl Audit {
             // Whoever exchanges messages of Raft is a member, although the header does not list it.
             let as_raft = decode(&self.mapping, &mut self.guesses, send.name, send.body, Link::Unknown);
             if as_raft.unreadable.is_empty() && as_raft.message.term().is_some() {
-                let name = shown(if route.src < servers { send.dest } else { send.src });
+                let name = printable(if route.src < servers { send.dest } else { send.src });
                 decoded.gaps = vec![(Gap::Membership, name.clone()), (Gap::HiddenLog, name)];
             }
             decoded
@@ -419,7 +419,7 @@ impl Audit {
         }
         let names = &mut self.judge.verdicts.names;
         let position = names.len();
-        names.push(shown(name));
+        names.push(printable(name));
         self.positions.insert(name.to_owned(), position);
         position
     }
@@ -430,7 +430,7 @@ impl Audit {
         {
             return Ok(position);
         }
-        let problem = format!("\"{}\" is not among the \"nodes\" of the first line", shown(name));
+        let problem = format!("\"{}\" is not among the \"nodes\" of the first line", printable(name));
         Err(ReadError::at(self.now.line, problem))
     }
 

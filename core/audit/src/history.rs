@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::audit::Audit;
-use crate::message::{Message, Position};
-use crate::read::{Entry, Mapping, ReadError, shown, shown_up_to};
+use crate::message::{Append, Message, Position};
+use crate::read::{Entry, Mapping, ReadError, printable, printable_up_to};
 use crate::report::Report;
 use crate::rules::{At, Envelope, Judge, LeaderLogs};
 
@@ -197,12 +197,12 @@ impl History {
     /// Keeps a message of the type `name`, and the command of each entry that it is the first to send.
     pub(crate) fn add_message(&mut self, sent: &Envelope, name: &str, entries: &[Entry<'_>]) {
         let Envelope { at, src, dest, reply_to, ghost, message, .. } = *sent;
-        let name = shown(name);
+        let name = printable(name);
         self.messages.push(Sent { line: at.line, src, dest, reply_to, ghost, name, message });
         let Message::AppendEntries(append) = message else { return };
         for (index, Entry { term, command }) in (append.prev_log.index + 1..).zip(entries) {
             self.entries.entry(Position { term: *term, index }).or_insert_with(|| {
-                let command = command.map(|command| shown_up_to(COMMAND_CHARS_MAX, &command.to_string()));
+                let command = command.map(|command| printable_up_to(COMMAND_CHARS_MAX, &command.to_string()));
                 (at.line, command)
             });
         }
@@ -267,7 +267,7 @@ impl Shown {
         let own_term = sent.message.term();
         let request_term = request.and_then(|request| request.term());
         match (sent.message, request) {
-            // A request may have been built long ago.
+            // A request may have been built long ago. It must not undo a later term, or an election that was won.
             (Message::RequestVote(vote), _) if !self.is_past(vote.term) && !self.leads(vote.term) => {
                 self.enter_term(known(vote.term));
                 self.role = Some(known(Role::Candidate));
@@ -293,33 +293,46 @@ impl Shown {
                 }
             }
             (Message::AppendEntriesReply { success, .. }, Some(Message::AppendEntries(append))) => {
-                let term = if success { own_term.or(request_term) } else { own_term };
-                if let Some(term) = term {
-                    self.enter_term(known(term));
-                }
-                if success {
-                    self.role = Some(known(Role::Follower));
-                    self.record_entry(append.last, logs);
-                    let commit = append.leader_commit.min(append.last.index);
-                    self.commit_index =
-                        Some(inferred(self.commit_index.map_or(commit, |(old, _)| old.max(commit))));
-                } else if own_term == request_term && self.has(append.prev_log, logs) {
-                    // The server says that it lacks an entry that it had.
-                    let index = append.prev_log.index - 1;
-                    self.last = logs.entry_at(append.prev_log, index);
-                    self.certain_up_to = None;
-                }
+                self.learn_from_append_reply(append, own_term, success, logs);
             }
             (Message::InstallSnapshotReply { .. }, Some(Message::InstallSnapshot(snapshot))) => {
                 if let Some(term) = own_term {
                     self.enter_term(known(term));
                 }
+                // This answer has no flag for success, so only a higher term shows a refusal.
                 let is_refused = own_term.is_some_and(|own| request_term.is_none_or(|asked| asked < own));
                 if !is_refused && self.last.is_none_or(|last| last < snapshot.last_included) {
                     self.last = Some(snapshot.last_included);
                 }
             }
             _ => {}
+        }
+    }
+
+    /// Learns from the server's answer to `append`. `own_term` is the term in that answer, if the program sends one.
+    fn learn_from_append_reply(
+        &mut self,
+        append: Append,
+        own_term: Option<i64>,
+        success: bool,
+        logs: &LeaderLogs,
+    ) {
+        // A server that accepts a request is in the request's term. A refusal may come from a later term.
+        let term = if success { own_term.or(Some(append.term)) } else { own_term };
+        if let Some(term) = term {
+            self.enter_term(known(term));
+        }
+        if success {
+            self.role = Some(known(Role::Follower));
+            self.record_entry(append.last, logs);
+            // An answer does not state the commit index, so assume that the server follows Figure 2.
+            let commit = append.leader_commit.min(append.last.index);
+            self.commit_index = Some(inferred(self.commit_index.map_or(commit, |(old, _)| old.max(commit))));
+        } else if own_term == Some(append.term) && self.has(append.prev_log, logs) {
+            // The term does not explain the refusal, so the server now lacks an entry that it had.
+            let index = append.prev_log.index - 1;
+            self.last = logs.entry_at(append.prev_log, index);
+            self.certain_up_to = None;
         }
     }
 

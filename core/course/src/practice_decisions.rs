@@ -155,11 +155,13 @@ impl Search {
             _ => (round > 0 && self.kind == MessageKind::RequestVote && self.rng.chance(0.5), None),
         };
         let (candidate, possible_voters) = self.draw_candidate(favourite, asks_anybody);
+        // Later leaders reach only some of the servers, so that the logs come to differ.
         let count = if round == 0 { u64::from(NODES - 1) } else { self.rng.between(2, 3) };
         let voters = self.some_of(&possible_voters, count);
         let node = Target::Node(candidate);
         for id in (0..NODES).map(NodeId) {
-            // A leader cannot be a candidate. And a server that knows of a commit would not let a wrong winner undo it.
+            // A restart makes a server forget its role and its commit index. A leader cannot be a candidate, and a
+            // server that knows of a commit would not let a wrong winner undo it.
             if (id == candidate && self.leads(id)) || (asks_anybody && self.knows_more(id, candidate)) {
                 self.try_command(Command::Crash { node: id.into() });
                 self.try_command(Command::Restart { node: id.into() });
@@ -171,6 +173,7 @@ impl Search {
         // A candidate whose term is behind needs a second try.
         for _ in 0..2 {
             if self.wanted == Situation::AsksAgain {
+                // This case needs a voter that gets the same request twice.
                 self.try_command(Command::Duplicate(next_message(MessageKind::RequestVote, candidate, None)));
             }
             self.try_command(Command::Timeout { node });

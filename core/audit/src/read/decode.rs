@@ -10,8 +10,8 @@ use super::guesses::{Guesses, Sample, may_name_verdict};
 use super::json::Json;
 use super::mapping::{Kind, Mapping};
 use super::names::{self, Field, mentions, plain};
+use super::printable;
 use super::proposal::{self, Unreadable};
-use super::shown;
 use super::unread::{INDEX_WORDS, Unread};
 use crate::message::{Append, Message, Position, Snapshot, VoteRequest};
 use crate::rules::Gap;
@@ -222,6 +222,9 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Guesses the kind of a request from its type and its fields. The surest signs are tried first.
+    ///
+    /// Each program has its own names, and no single sign is enough. For example, a field such as `prevLogIndex`
+    /// suggests an AppendEntries, unless the type says "vote". Fields that only resemble the usual ones come last.
     fn guess_kind(&self) -> Kind {
         let is_named_vote = self.plain.contains("vote");
         let is_named_append = self.plain.contains("appendentr");
@@ -246,6 +249,7 @@ impl<'a> Reader<'a, '_> {
         } else if (is_named_append && (self.mapping.omits_zero || is_from_leader))
             || self.seems_to_have(&[names::PREV_LOG_TERM, names::PREV_LOG_INDEX])
         {
+            // A heartbeat lacks the fields of the log if the program omits zeros, or does not have a log yet.
             Kind::AppendEntries
         } else if has_candidate && self.seems_to_have(&[names::LAST_LOG_TERM, names::LAST_LOG_INDEX]) {
             Kind::RequestVote
@@ -266,6 +270,7 @@ impl<'a> Reader<'a, '_> {
             self.position(names::LAST_LOG_INDEX, names::LAST_LOG_TERM)
         };
         let request = VoteRequest { term, last_log };
+        // A program gives pre-votes either a type of their own, or a flag in the usual request.
         let is_named_pre_vote =
             mapped.is_none() && mentions(&self.plain, &["prevote", "preelect", "prerequest"]);
         let is_flagged = self.take(names::PRE_VOTE).is_some_and(|flag| !flag.is_blank());
@@ -379,6 +384,7 @@ impl<'a> Reader<'a, '_> {
         let own_index = self.mapping.find(names::ENTRY_INDEX, entry);
         let command = self.mapping.find(names::ENTRY_COMMAND, entry);
         let Some(term) = term.and_then(|(_, term)| term.number()) else {
+            // The term may be in any field that is not explained yet. The error proposes a mapping from these.
             let known = [own_index, command].map(|field| field.map(|(name, _)| name));
             let fields = entry.fields().iter().map(|(name, value)| (&**name, value));
             let unread = fields.filter(|(name, _)| !known.contains(&Some(*name)));
@@ -393,7 +399,7 @@ impl<'a> Reader<'a, '_> {
         {
             self.note_gap(Gap::MisnumberedEntry, name);
         }
-        // Most entries have nothing but a term, an index and a number.
+        // Most entries have nothing but a term, an index and a number, so they need not be searched.
         let is_plain = entry.fields().len() == 2 + usize::from(own_index.is_some())
             && command.is_some_and(|(_, command)| matches!(command, Json::Integer(_)));
         if !is_plain
@@ -554,6 +560,7 @@ impl<'a> Reader<'a, '_> {
     fn yes_or_no(&mut self, field: &'static Field, term: Option<i64>) -> bool {
         let known = self.mapping.find(field, self.body);
         let path = self.mapping.path(field);
+        // Guess the field only if it has none of the usual names, and the mapping does not name it.
         let found = if known.is_none() && path.is_none() { self.likely_verdict() } else { known };
         let Some((name, value)) = found else { return self.absent_verdict(field) };
         self.rest.retain(|other| other.name != name);
@@ -567,6 +574,7 @@ impl<'a> Reader<'a, '_> {
             return flag;
         }
 
+        // The value alone does not say yes or no, so collect what its request and the other fields suggest.
         let asked = self.link.asked();
         let request_term = asked.and_then(|asked| asked.message.term());
         let is_in_term =
@@ -631,7 +639,7 @@ impl<'a> Reader<'a, '_> {
     }
 
     fn note_gap(&mut self, gap: Gap, name: &str) {
-        self.decoded.gaps.push((gap, shown(name)));
+        self.decoded.gaps.push((gap, printable(name)));
     }
 }
 

@@ -6,7 +6,7 @@
 use super::json::Json;
 use super::mapping::{BLANK, Mapping};
 use super::names::{Field, mentions, plain};
-use super::shown;
+use super::printable;
 
 const YES_WORDS: &[&str] = &["suc", "grant", "accept", "agree", "approv", "vote"];
 const NO_WORDS: &[&str] = &["reject", "refus", "denied", "deny", "declin", "fail"];
@@ -41,7 +41,7 @@ struct Guess {
     field: &'static Field,
     name: String,
     /// The value that means yes, as JSON; `None` until an answer shows it.
-    yes: Option<String>,
+    yes_value: Option<String>,
     /// Whether the field has only two values, and the one for yes fits its name. An enum may have several for yes.
     is_flag: bool,
     /// Whether it says more than "I got it" or "your term is fine".
@@ -71,10 +71,10 @@ impl Guesses {
         let guess = self.get_or_insert(field, sample);
         let value = sample.value.to_string();
         if sample.deserves_yes {
-            let yes = guess.yes.get_or_insert_with(|| value.clone());
+            let yes = guess.yes_value.get_or_insert_with(|| value.clone());
             guess.support += if *yes == value { 1 } else { -1 };
         }
-        let is_yes = guess.yes.as_ref() == Some(&value);
+        let is_yes = guess.yes_value.as_ref() == Some(&value);
         guess.is_flag &= guess.name == sample.name && matches!(&*value, "true" | "false" | "0" | "1");
         // A no that the term does not explain shows that the field is about the vote or the log.
         guess.is_decisive |= !is_yes && sample.is_in_term;
@@ -101,21 +101,12 @@ impl Guesses {
 
     /// Returns the name of a field whose meaning the run has not confirmed.
     pub(crate) fn unconfirmed(&self) -> Option<String> {
-        self.0.iter().find(|guess| !guess.is_confirmed()).map(|guess| shown(&guess.name))
+        self.0.iter().find(|guess| !guess.is_confirmed()).map(|guess| printable(&guess.name))
     }
 
     /// Says what was guessed, for the list of what was not checked.
     pub(crate) fn sentences(&self) -> impl Iterator<Item = String> {
-        self.0.iter().map(|guess| {
-            let name = shown(&guess.name);
-            let yes = shown(guess.yes.as_deref().unwrap_or("no value"));
-            let hints = " The hints about commits and timers need a mapping file that confirms this.";
-            format!(
-                "What \"{name}\" means: the judge took {yes} for \"{}\", and all else for a refusal.{}",
-                guess.field.name,
-                if guess.is_confirmed() { "" } else { hints },
-            )
-        })
+        self.0.iter().map(Guess::sentence)
     }
 
     /// Lists the values among which the user must choose. A space follows each sentence.
@@ -127,7 +118,7 @@ impl Guesses {
     pub(crate) fn add_to(&self, mapping: &mut Mapping) {
         for guess in &self.0 {
             let name = if guess.is_contested { BLANK } else { &guess.name };
-            let yes = if guess.is_confirmed() { guess.yes.as_deref() } else { None };
+            let yes = if guess.is_confirmed() { guess.yes_value.as_deref() } else { None };
             mapping.propose_yes(guess.field, name, yes);
         }
     }
@@ -138,14 +129,28 @@ impl Guess {
         self.is_flag && !self.is_contested && self.is_decisive && self.support > 0
     }
 
+    /// Tells the user which value of their field was read as yes, such as 0 for `Err`.
+    fn sentence(&self) -> String {
+        let name = printable(&self.name);
+        let yes_value = printable(self.yes_value.as_deref().unwrap_or("no value"));
+        let mut sentence = format!(
+            "What \"{name}\" means: the judge took {yes_value} for \"{}\", and all else for a refusal.",
+            self.field.name
+        );
+        if !self.is_confirmed() {
+            sentence.push_str(" The hints about commits and timers need a mapping file that confirms this.");
+        }
+        sentence
+    }
+
     fn choices(&self) -> String {
         let mut values = Vec::new();
         for Seen { value, count, line } in &self.seen {
-            values.push(format!("{} in {count} (the first answers line {line})", shown(value)));
+            values.push(format!("{} in {count} (the first answers line {line})", printable(value)));
         }
         format!(
             "Of the answers, \"{}\" is {}. If no fixed values mean yes, give the answer a flag \"{}\". ",
-            shown(&self.name),
+            printable(&self.name),
             values.join(", "),
             self.field.name
         )
@@ -157,7 +162,7 @@ impl Guess {
         let name = plain(first.name);
         let says_no = mentions(&name, NO_WORDS);
         let name_says_yes_or_no = says_no || mentions(&name, YES_WORDS);
-        let yes = match first.value {
+        let yes_value = match first.value {
             // Under a neutral name such as `Err`, false may well mean yes.
             Json::Bool(false) if !name_says_yes_or_no && first.deserves_yes => None,
             Json::Bool(_) => Some((!says_no).to_string()),
@@ -170,12 +175,12 @@ impl Guess {
             _ => None,
         };
         // Under another name than the usual ones, 0 and 1 may be servers or counts.
-        let is_flag = yes.is_some() && (first.is_known || first.value.flag().is_some());
+        let is_flag = yes_value.is_some() && (first.is_known || first.value.flag().is_some());
         let is_decisive = name_says_yes_or_no || first.is_alone;
         Guess {
             field,
             name: first.name.to_owned(),
-            yes,
+            yes_value,
             is_flag,
             is_decisive,
             support: 0,

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::json::Json;
 use super::names::{FIELDS, Field, is};
+use super::printable;
 use super::proposal::{Proposal, Unreadable};
-use super::shown;
 
 /// What a proposed mapping has where the user must fill something in.
 pub(crate) const BLANK: &str = "…";
@@ -72,7 +72,7 @@ impl Mapping {
                         let Some((_, kind)) = KINDS.iter().find(|(known, _)| kind.text() == Some(known))
                         else {
                             let known = KINDS.map(|(known, _)| known).join(", ");
-                            return Err(format!("types.{} must be one of {known}", shown(name)));
+                            return Err(format!("types.{} must be one of {known}", printable(name)));
                         };
                         mapping.types.insert(name.to_string(), *kind);
                     }
@@ -96,14 +96,14 @@ impl Mapping {
             let known = known.join(", ");
             return Err(format!(
                 "\"{}\" is unknown; there are {known}, types, ignore, omits_zero",
-                shown(section)
+                printable(section)
             ));
         }
         let Json::Object(names) = names else { return Err(format!("\"{section}\" must be an object")) };
         for (name, theirs) in names {
             let Some(field) = fields.iter().find(|field| field.name == name) else {
                 let known = fields.iter().map(|field| field.name).collect::<Vec<_>>().join(", ");
-                return Err(format!("{section}.{} is unknown; there are {known}", shown(name)));
+                return Err(format!("{section}.{} is unknown; there are {known}", printable(name)));
             };
             if theirs.to_string().contains(BLANK) {
                 return Err(format!(
@@ -186,7 +186,7 @@ impl Mapping {
             if is_verdict(name)
                 && let Some(yes) = self.yes.get(section)
             {
-                theirs = format!(r#"{{"field": {theirs}, "yes": [{}]}}"#, shown(&yes.join(", ")));
+                theirs = format!(r#"{{"field": {theirs}, "yes": [{}]}}"#, printable(&yes.join(", ")));
             }
             sections.entry(section).or_default().push(format!("\"{name}\": {theirs}"));
         }
@@ -229,5 +229,5 @@ fn is_verdict(field_name: &str) -> bool {
 }
 
 fn quoted(name: &str) -> String {
-    Json::Text(shown(name).into()).to_string()
+    Json::Text(printable(name).into()).to_string()
 }

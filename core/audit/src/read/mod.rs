@@ -23,7 +23,7 @@ pub use operation::DEFINITE_ERRORS;
 pub(crate) use operation::{
     Answer, NO_SUCH_KEY, Operation, PRECONDITION_FAILED, RESULT_UNKNOWN, TEMPORARILY_UNAVAILABLE,
 };
-pub(crate) use record::{Header, Record, Send};
+pub(crate) use record::{Header, Record, SendRecord};
 
 use mini_raft_sim::text::steers;
 
@@ -48,12 +48,12 @@ impl ReadError {
 }
 
 /// Returns a text from the log as a report may show it: short, and without characters that control a terminal.
-pub(crate) fn shown(text: &str) -> String {
-    shown_up_to(SHOWN_CHARS_MAX, text)
+pub(crate) fn printable(text: &str) -> String {
+    printable_up_to(SHOWN_CHARS_MAX, text)
 }
 
-/// Like [`shown`], but cuts the text after `chars_max` characters.
-pub(crate) fn shown_up_to(chars_max: usize, text: &str) -> String {
+/// Like [`printable`], but cuts the text after `chars_max` characters.
+pub(crate) fn printable_up_to(chars_max: usize, text: &str) -> String {
     let mut chars = text.chars().map(|char| if steers(char) { char::REPLACEMENT_CHARACTER } else { char });
     let mut short: String = chars.by_ref().take(chars_max).collect();
     if chars.next().is_some() {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use mini_raft_sim::kv::Op;
 
 use super::json::Json;
-use super::shown;
+use super::printable;
 
 /// The codes of Maelstrom's errors which promise that the request had no effect.
 pub const DEFINITE_ERRORS: [i64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
@@ -49,7 +49,7 @@ impl Operation {
     pub(crate) fn read(body: &Json<'_>) -> Option<Operation> {
         let name = NAMES.into_iter().find(|name| body.get("type").and_then(Json::text) == Some(name))?;
         let key: Arc<str> = body.get("key")?.to_string().into();
-        let shown_key = shown(&key);
+        let shown_key = printable(&key);
         let value = body.get("value");
         let (op, text) = match name {
             "read" => (Op::Get { key }, format!("read key {shown_key}")),
@@ -99,5 +99,5 @@ fn stored(value: &Json<'_>) -> Arc<str> {
 }
 
 fn in_words(value: Option<&Json<'_>>) -> String {
-    value.map_or_else(|| "nothing".to_owned(), |value| shown(&value.to_string()))
+    value.map_or_else(|| "nothing".to_owned(), |value| printable(&value.to_string()))
 }

@@ -2,7 +2,7 @@
 
 use super::json::Json;
 use super::names::{self, Field, mentions, plain};
-use super::shown;
+use super::printable;
 
 /// How many fields of an object are looked at.
 const NAMES_MAX: usize = 20;
@@ -48,7 +48,7 @@ impl Unreadable {
             "cannot read {} in this {}. Its fields are: {}",
             list(missing.iter().map(|field| field.name.to_owned()).collect()),
             missing.first().map_or("", |field| field.section),
-            list(object.fields().iter().take(NAMES_MAX).map(|(name, _)| shown(name)).collect()),
+            list(object.fields().iter().take(NAMES_MAX).map(|(name, _)| printable(name)).collect()),
         );
         Unreadable { problem, proposals }
     }
@@ -77,11 +77,11 @@ pub(super) fn finds<'a>(fields: &[&Field], unread: impl Iterator<Item = (&'a str
 
 /// Returns the values in these fields and in their objects, each with its path: `PrevLog.Index`.
 fn paths_of<'a>(fields: impl Iterator<Item = (&'a str, &'a Json<'a>)>) -> Vec<(String, &'a Json<'a>)> {
-    let mut waiting: Vec<_> = fields.map(|(name, value)| (shown(name), name, value)).collect();
+    let mut waiting: Vec<_> = fields.map(|(name, value)| (printable(name), name, value)).collect();
     let mut paths = Vec::new();
     while let Some((path, name, value)) = waiting.pop() {
         for (inner_name, inner_value) in value.fields().iter().take(NAMES_MAX) {
-            waiting.push((shown(&format!("{path}.{inner_name}")), inner_name, inner_value));
+            waiting.push((printable(&format!("{path}.{inner_name}")), inner_name, inner_value));
         }
         if name != "type" && !names::is_of_server(&plain(name)) {
             paths.push((path, value));

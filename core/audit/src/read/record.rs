@@ -1,7 +1,7 @@
 //! The lines of the format: a header, and then one record for each event.
 
 use super::json::Json;
-use super::shown;
+use super::printable;
 
 const SERVERS_MAX: usize = 64;
 
@@ -37,7 +37,7 @@ impl<'a> Header<'a> {
             nodes.ok_or_else(|| format!("\"nodes\" must list 1 to {SERVERS_MAX} names, as strings"))?;
         for (position, name) in nodes.iter().enumerate() {
             if nodes[..position].contains(name) {
-                return Err(format!("\"nodes\" lists \"{}\" twice", shown(name)));
+                return Err(format!("\"nodes\" lists \"{}\" twice", printable(name)));
             }
         }
         Ok(Header {
@@ -51,7 +51,7 @@ impl<'a> Header<'a> {
 
 /// Any later line.
 pub(crate) enum Record<'a> {
-    Send(Send<'a>),
+    Send(SendRecord<'a>),
     Deliver { id: i64 },
     Drop { id: i64 },
     Crash(&'a str),
@@ -62,7 +62,8 @@ pub(crate) enum Record<'a> {
     Apply { node: &'a str, index: i64, command: Option<&'a Json<'a>> },
 }
 
-pub(crate) struct Send<'a> {
+/// A line that says that a message was sent.
+pub(crate) struct SendRecord<'a> {
     pub(crate) id: i64,
     pub(crate) src: &'a str,
     pub(crate) dest: &'a str,
@@ -80,7 +81,7 @@ impl<'a> Record<'a> {
             return Err("a second run begins here; put each run into a file of its own".into());
         }
         let record = match text(line, "ev")? {
-            "send" => Record::Send(Send::read(line)?),
+            "send" => Record::Send(SendRecord::read(line)?),
             "deliver" => Record::Deliver { id: number(line, "id")? },
             "drop" => Record::Drop { id: number(line, "id")? },
             "crash" => Record::Crash(text(line, "node")?),
@@ -95,7 +96,7 @@ impl<'a> Record<'a> {
             },
             other => {
                 let known = "send, deliver, drop, crash, restart, wipe, pause, resume or apply";
-                return Err(format!("\"ev\" is \"{}\", but must be {known}", shown(other)));
+                return Err(format!("\"ev\" is \"{}\", but must be {known}", printable(other)));
             }
         };
         let t_us = match line.get("t_us") {
@@ -108,14 +109,14 @@ impl<'a> Record<'a> {
     }
 }
 
-impl<'a> Send<'a> {
-    fn read(line: &'a Json<'a>) -> Result<Send<'a>, String> {
+impl<'a> SendRecord<'a> {
+    fn read(line: &'a Json<'a>) -> Result<SendRecord<'a>, String> {
         // Go writes a missing struct as null, which `Json::get` would skip.
         let Some((_, body)) = line.fields().iter().find(|(name, _)| name == "body") else {
             return Err(must_be("body", "the message"));
         };
         let name = body.get("type").and_then(Json::text).or_else(|| line.get("type")?.text());
-        Ok(Send {
+        Ok(SendRecord {
             id: number(line, "id")?,
             src: text(line, "src")?,
             dest: text(line, "dest")?,

@@ -14,7 +14,7 @@ use super::gap::Gap;
 use super::verdicts::{Diagnosis, Subject, Verdicts};
 use super::{At, Envelope, witness};
 use crate::message::Message;
-use crate::read::{Answer, DEFINITE_ERRORS, Json, NO_SUCH_KEY, Operation, PRECONDITION_FAILED, shown};
+use crate::read::{Answer, DEFINITE_ERRORS, Json, NO_SUCH_KEY, Operation, PRECONDITION_FAILED, printable};
 
 const REFUSED_BUT_DONE: &str = "A server reports a definite error for a request that may still take effect, for \
     example when it stops leading. Answer with error 0 or 13 if you do not know.";
@@ -158,7 +158,7 @@ impl Clients {
             let name = body.get("type").and_then(Json::text).unwrap_or("the request");
             // Maelstrom's "init" only tells a server its name and its peers.
             if name != "init" {
-                out.gap(Gap::UnknownOperation, at.line, &shown(name));
+                out.gap(Gap::UnknownOperation, at.line, &printable(name));
             }
             return;
         };

@@ -126,15 +126,18 @@ impl Commits {
         }
         self.has_entry_zero |= prev_log.index < 0 || logs.origin() < 0;
         let starts_at_zero = *self.starts_at_zero.get_or_insert(leader_commit == 0);
-        // Some programs announce one more than the index of the last committed entry.
+        // Some programs announce one more than the index of the last committed entry. That shows if they begin
+        // with commit index 0 although their first entry has index 0.
         let is_one_more = (starts_at_zero && self.has_entry_zero) || logs.commit_is_next();
         let index = if is_one_more { leader_commit - 1 } else { leader_commit };
         let node = request.src;
         let servers = self.servers.len();
         let server = &self.servers[node];
+        // No proof is needed while nothing is committed, or if the leader is a majority by itself.
         if index <= logs.origin().max(server.counted) || leader_commit <= server.learnt || servers == 1 {
             return;
         }
+        // The commit is not justified. The followers' confirmations show which rule it breaks, and are the evidence.
         let tally = server.terms.get(&term);
         let has_majority = tally.is_some_and(|tally| index <= tally.by_majority);
         let old = if has_majority { logs.leader_entry(term, index) } else { None };
@@ -142,6 +145,7 @@ impl Commits {
         out.broken(rule, request.at, Subject::entry_of(node, index), |names| {
             let name = &names[node];
             let mut proof = Vec::new();
+            // The leader itself has the entry.
             let mut holders = 1;
             for (follower, (confirmed, at)) in tally.iter().flat_map(|tally| &tally.confirmed) {
                 let follower = &names[*follower];

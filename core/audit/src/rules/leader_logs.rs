@@ -13,7 +13,7 @@ use super::server_logs::ServerLogs;
 use super::verdicts::{Subject, Verdicts};
 use super::{At, Envelope};
 use crate::message::{Message, Position};
-use crate::read::{Entry, Json, shown};
+use crate::read::{Entry, Json, printable};
 
 /// The highest index at which programs let an empty log end.
 const ORIGIN_MAX: i64 = 1;
@@ -184,6 +184,8 @@ impl LeaderLogs {
                 if !request.details.lacks_commit {
                     self.commit_is_next.get_or_insert(is_next);
                 }
+                // Entries that are sent from the start of the log show where the leader begins to count. If that
+                // differs from the candidate, the indexes in requests for votes cannot be compared with it.
                 let follows_empty_log = term <= 0 && index <= ORIGIN_MAX;
                 let shows_other_origin = index < origin || (follows_empty_log && index != origin);
                 if append.entries() > 0 && shows_other_origin {
@@ -213,11 +215,12 @@ impl LeaderLogs {
             Message::RequestVote(vote) if !out.has(Gap::VoteIndexes) => (vote.term, vote.last_log),
             _ => return,
         };
+        // Real entries have a term of at least 1, so this is the placeholder with which many programs begin a log.
         if named.index == self.origin() && entries.first().is_some_and(|entry| entry.term <= 0) {
             out.gap(Gap::OwnNumbering, request.at.line, "the program sends the dummy entry of its log");
         }
         if let Some(older_count) = entries.iter().position(|entry| entry.term == term) {
-            // A start has the index just before the first entry of the term. Its term stays that of `prev_log`.
+            // Remember the index after which this term begins, together with the term of `prev_log`.
             self.starts.entry(term).or_insert(Position { index: named.index + older_count as i64, ..named });
         }
         // A follower that stored an entry at a wrong index breaks a rule. But the creator of an entry knows its index,
@@ -431,7 +434,7 @@ impl LeaderLogs {
         command: &Json<'_>,
     ) -> Option<[Applied; 2]> {
         let digest = command.digest();
-        let new = || Applied { node, at, text: shown(&command.to_string()), digest };
+        let new = || Applied { node, at, text: printable(&command.to_string()), digest };
         let first = self.applied.entry(index).or_insert_with(new);
         (first.digest != digest).then(|| [first.clone(), new()])
     }

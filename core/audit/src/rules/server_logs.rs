@@ -323,6 +323,9 @@ impl ServerLogs {
     }
 
     /// Judges a refusal. It shows a lost entry only if the server can have had no other reason for it.
+    ///
+    /// For example, a follower has confirmed entry 5, and then refuses a request of the same leader that follows
+    /// entry 4. Each step below rules out one harmless explanation.
     fn check_refusal(
         &self,
         exchange: &Exchange<'_>,
@@ -336,6 +339,7 @@ impl ServerLogs {
         let node = answer.src;
         let log = &self.servers[node];
         let Some(mut confirmed) = arrival.confirmed else { return };
+        // A server in a later term refuses the request whatever its log holds.
         let is_same_term = answer.message.term() == Some(term) && log.highest_term <= term;
         // A server may refuse a request that reaches into its snapshot, and whatever is committed may be in there.
         let committed = log.unanswered.iter().map(|(_, append)| append.leader_commit);

@@ -18,24 +18,25 @@ pub(super) struct TermFloor {
     is_stated: bool,
 }
 
+/// The highest terms that one server is known to have reached. It must not fall below them.
 #[derive(Clone, Copy, Debug, Default)]
-struct Floors {
-    /// By answers, which a crash must not undo.
-    promised: Option<TermFloor>,
-    /// By all messages since the last crash too.
+struct ReachedTerms {
+    /// Proved by its answers. This term must survive a crash.
+    durable: Option<TermFloor>,
+    /// Proved by its answers, or by any of its messages since the last crash.
     current: Option<TermFloor>,
 }
 
 #[derive(Debug)]
 pub(super) struct Terms {
-    servers: Vec<Floors>,
+    servers: Vec<ReachedTerms>,
     /// The kinds of answer that have had another term than their request. The others may just repeat that term.
     with_own_terms: Vec<Discriminant<Message>>,
 }
 
 impl Terms {
     pub(super) fn new(servers: usize) -> Terms {
-        Terms { servers: vec![Floors::default(); servers], with_own_terms: Vec::new() }
+        Terms { servers: vec![ReachedTerms::default(); servers], with_own_terms: Vec::new() }
     }
 
     pub(super) fn floor(&self, node: usize) -> Option<TermFloor> {
@@ -76,11 +77,11 @@ impl Terms {
         let is_from_leader = !matches!(request.message, Message::RequestVote(_));
         let has_adopted = exchange.is_accepted() || (is_from_leader && stated.is_some());
         let adopted = if has_adopted { asked } else { None };
-        let floors = &mut self.servers[answer.src];
+        let reached = &mut self.servers[answer.src];
         for (term, is_stated) in [(stated, true), (adopted, false)] {
             if let Some(term) = term {
-                raise(&mut floors.promised, TermFloor { term, at: answer.at, is_stated });
-                raise(&mut floors.current, TermFloor { term, at: answer.at, is_stated });
+                raise(&mut reached.durable, TermFloor { term, at: answer.at, is_stated });
+                raise(&mut reached.current, TermFloor { term, at: answer.at, is_stated });
             }
         }
     }
@@ -127,11 +128,11 @@ impl Terms {
     }
 
     pub(super) fn crashed(&mut self, node: usize) {
-        self.servers[node].current = self.servers[node].promised;
+        self.servers[node].current = self.servers[node].durable;
     }
 
     pub(super) fn wiped(&mut self, node: usize) {
-        self.servers[node] = Floors::default();
+        self.servers[node] = ReachedTerms::default();
     }
 }
 

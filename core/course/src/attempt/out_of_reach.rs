@@ -65,9 +65,12 @@ fn of_event(event: &EventLike, world: &World) -> Option<Obstacle> {
     {
         return Some(Obstacle::SnapshotIsPast(to));
     }
+    // Terms only grow, so an event of one term is out of reach once its server has left that term. If the event does
+    // not name a server, all of them must have left it.
     let term = Term(fields.get("term")?.as_u64()?);
     let named: Option<NodeId> = fields.get("node").and_then(|name| name.as_str()?.parse().ok());
     let mut machines = world.machines().iter().filter(|machine| named.is_none_or(|id| id == machine.id()));
+    // An election can be lost even before its term is over, because each server votes only once.
     if event.ev() == "role" && fields.get("role").is_some_and(|role| role == "leader") {
         let is_lost = !machines.any(|machine| may_win(machine, term, world));
         return is_lost.then_some(Obstacle::ElectionIsLost(term));

@@ -19,7 +19,7 @@ const PAUSES_US: [u64; 5] = [0, 1_000, 10_000, 50_000, 400_000];
 const SETTLING: Micros = Micros::from_millis(1_000);
 
 /// Returns this scenario with crashes, partitions, elections and writes after its end.
-pub(super) fn continued(mut scenario: Scenario, seed: u64) -> Scenario {
+pub(super) fn with_random_continuation(mut scenario: Scenario, seed: u64) -> Scenario {
     let mut rng = Rng::new(seed);
     let nodes: Vec<Target> = (0..scenario.setup.nodes).map(|id| Target::Node(NodeId(id))).collect();
     let mut at = scenario.until;

@@ -3,30 +3,22 @@
 use mini_raft_protocol::{Breaks, Index, Rule};
 use mini_raft_sim::check::Property;
 use mini_raft_sim::scenario::{Check, Expect, Scenario};
-use mini_raft_sim::swarm::{Exercise, Finding, Wrong, draw, examine, minimize};
+use mini_raft_sim::swarm::{self, Exercise, Finding, Wrong, examine, minimize};
 
-use super::continuation::continued;
+use super::continuation::with_random_continuation;
 use super::{Aim, is_visible, stored};
 
 /// Runs the random scenario of this seed without the rules. Returns the scenario and its problem, if it shows what the
 /// rules prevent.
 pub fn search(rules: &[Rule], aim: Aim, seed: u64) -> Option<(Scenario, Finding)> {
-    // Harm is most likely right after a property has broken. Every fourth run begins anew, to find other ways.
-    let mut scenario = if aim == Aim::Harm
-        && !seed.is_multiple_of(4)
-        && let Some(rule) = rules.first()
-        && let Some(broken) = stored(*rule, Aim::Law)
-    {
-        continued(broken, seed)
-    } else {
-        draw(seed)
-    };
+    let mut scenario = random_scenario(rules, aim, seed);
     scenario.setup.without = rules.to_vec();
     if rules.contains(&Rule::OneChangeAtATime) && !rules.contains(&Rule::ChangeNeedsMajority) {
         // This additional safeguard refuses most of the changes that do harm without the rule.
         scenario.setup.without.push(Rule::ChangeNeedsMajority);
     }
     if aim == Aim::Harm {
+        // The run must go on past a violation that nobody sees, until somebody is harmed.
         scenario.expect = vec![Expect { at: None, checks: vec![allow_invisible_violations()] }];
     }
     let finding = examine(&scenario, &mut Exercise::default())?;
@@ -39,6 +31,21 @@ pub fn search(rules: &[Rule], aim: Aim, seed: u64) -> Option<(Scenario, Finding)
     };
     let fits_a_rule = rules.iter().any(|rule| fitting_kinds.contains(&rule.breaks()));
     fits_a_rule.then_some((scenario, finding))
+}
+
+/// Returns the scenario that the search tries for this seed.
+///
+/// Harm is most likely right after a guarantee has broken. So a search for harm takes the stored counterexample of the
+/// first rule, and adds random faults and writes to it. Every fourth seed starts from scratch, to find other ways.
+fn random_scenario(rules: &[Rule], aim: Aim, seed: u64) -> Scenario {
+    if aim == Aim::Harm
+        && !seed.is_multiple_of(4)
+        && let Some(rule) = rules.first()
+        && let Some(counterexample) = stored(*rule, Aim::Law)
+    {
+        return with_random_continuation(counterexample, seed);
+    }
+    swarm::draw(seed)
 }
 
 /// Returns the smallest scenario that goes wrong in the same way, after at most `runs_max` runs.

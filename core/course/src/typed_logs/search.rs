@@ -190,7 +190,8 @@ impl Search<'_> {
         gap: usize,
     ) -> Result<Vec<State>, Failure> {
         let log = self.log(state, leader);
-        // Of equal logs, only the first one is tried.
+        // If another log continues this one, its server wins at least the same votes and can copy the same entries,
+        // so it is tried instead. Of equal logs, only the first one is tried.
         let is_continued = self.servers().any(|other| {
             let theirs = self.log(state, other);
             theirs.starts_with(log) && (theirs.len() > log.len() || other < leader)
@@ -218,6 +219,7 @@ impl Search<'_> {
             let first_term = self.terms[earlier_gap] + 1;
             let can_follow_log = self.gap_length(earlier_gap) > 0 && first_term > end.term.0;
             if can_follow_log && self.wins(&before, EntryId::new(first_term, 0)) {
+                // The entry needs an election in that gap, which the search has yet to find.
                 let mut owing = before.clone();
                 owing.owed[leader] = Some(earlier_gap);
                 states.push(owing);

@@ -179,6 +179,7 @@ fn is_vote_coming(world: &World, candidate: &Node<Switchable>, voter: NodeId) ->
     if voter == own || candidate.votes_granted().any(|granted| granted == voter) {
         return true;
     }
+    // A vote that has not been sent yet needs a running voter and a working link back to the candidate.
     let can_answer = machine.status() == Status::Running && works(world, voter, own);
     if can_answer && is_writing_vote(machine, own, term) {
         return true;

@@ -46,12 +46,14 @@ pub fn risk(world: &World, node: NodeId, id: EntryId) -> Risk {
     let is_in_a_snapshot =
         world.machines().iter().any(|machine| log_of(machine).snapshot_id().index >= id.index);
     if is_in_a_snapshot && !is_committed && world.committed_term_at(id.index).is_none() {
+        // A snapshot proves that some entry is committed at this index, but not which one.
         Risk::Hidden
     } else if let Some(rival) = rival(world, id)
         && (keeps_promises(world) || can_repair(world, rival.node))
     {
         Risk::Rival(rival)
     } else if is_committed {
+        // A committed entry would have been found safe above, unless the guarantees do not apply to it.
         Risk::NotGuaranteed
     } else if members_differ(world) || !is_durability_guaranteed(world) {
         Risk::Undecided

@@ -213,53 +213,70 @@ impl Phases {
     }
 
     /// Decides what becomes of a message from one server to another.
-    ///
-    /// Faults pick servers by their position in `roles`. Of five servers, for example, positions 0 and 1 are the
-    /// leader's minority, and 0 to 2 its majority. `LEADER` led when the phase began; `leads` asks who does now.
     pub(super) fn fate(&mut self, from: usize, to: usize, message: &Message) -> Fate {
+        // The network can tell who leads only from the messages that it carries.
         if let Some(term) = message.term_of_leader()
             && self.leader.is_none_or(|(highest, _)| term > highest)
         {
             self.leader = Some((term, from));
         }
-        let sender = self.role(from);
-        let receiver = self.role(to);
-        let minority = self.roles.len() / 2;
         let is_answer = message.in_reply_to().is_some();
-        let (delay, duplicate_chance) = match self.fault() {
-            Fault::Reorder if self.rng.chance(LOSS_CHANCE) => return Fate::Lost,
-            Fault::Reorder if self.rng.chance(LONG_JITTER_CHANCE) => (LONG_JITTER, 0.1),
-            Fault::Reorder => (JITTER, 0.1),
-            Fault::Straggler if receiver == STRAGGLER => (STRAGGLING, 0.5),
-            Fault::Minority | Fault::HoldInMinority if (sender < minority) != (receiver < minority) => {
-                return Fate::Lost;
-            }
-            Fault::HoldAnswers | Fault::HoldInMinority if receiver == LEADER && is_answer => {
-                return Fate::Held;
-            }
-            Fault::SlowAnswers | Fault::LateVotes if sender == LEADER || receiver == LEADER => {
-                return Fate::Lost;
-            }
-            // Only one server answers promptly, so that the released old answers come before a majority of new ones.
-            Fault::ReleaseAnswers if is_answer && sender != minority => (SLOW, 0.0),
-            // An answer to a server that does not lead is taken for a vote. A few come at once and twice, the rest
-            // late.
-            Fault::LateVotes if is_answer && !self.leads(to) && sender < minority => (PROMPT, 1.0),
-            Fault::LateVotes if is_answer && !self.leads(to) => (INTO_LATER_TERM, 0.0),
-            Fault::SlowAnswers if self.leads(to) && is_answer => (SLOW, 0.0),
-            // The old leader does not hear its successor, so it is the first to become a candidate.
-            Fault::FavourLeader if receiver == LEADER && self.leads(from) && !is_answer => return Fate::Lost,
-            Fault::Majority if (sender <= minority) != (receiver <= minority) => return Fate::Lost,
-            // The leader hears nobody, and from position 2 on, no server reaches the next one.
-            Fault::OneWay if receiver == LEADER || (sender > 1 && receiver == sender + 1) => {
-                return Fate::Lost;
-            }
-            _ => (PROMPT, 0.0),
-        };
+        if self.is_lost(from, to, is_answer) {
+            return Fate::Lost;
+        }
+        let is_holding = matches!(self.fault(), Fault::HoldAnswers | Fault::HoldInMinority);
+        if is_holding && is_answer && self.role(to) == LEADER {
+            return Fate::Held;
+        }
+        let (delay, duplicate_chance) = self.delay_and_duplicate_chance(from, to, is_answer);
         let is_duplicated = message.is_of_raft() && self.rng.chance(duplicate_chance);
         let first = self.delay(delay);
         let second = if is_duplicated { Some(self.delay(DUPLICATE_DELAY)) } else { None };
         Fate::Arrives(first, second)
+    }
+
+    /// Decides whether the current fault loses a message.
+    ///
+    /// Faults pick servers by their position in `roles`. Of five servers, for example, positions 0 and 1 are the
+    /// leader's minority, and 0 to 2 its majority. `LEADER` led when the phase began; `leads` asks who does now.
+    fn is_lost(&mut self, from: usize, to: usize, is_answer: bool) -> bool {
+        let sender = self.role(from);
+        let receiver = self.role(to);
+        let minority = self.roles.len() / 2;
+        match self.fault() {
+            Fault::Reorder => self.rng.chance(LOSS_CHANCE),
+            Fault::Minority | Fault::HoldInMinority => (sender < minority) != (receiver < minority),
+            Fault::Majority => (sender <= minority) != (receiver <= minority),
+            // These faults need an election, so the leader is cut off.
+            Fault::SlowAnswers | Fault::LateVotes => sender == LEADER || receiver == LEADER,
+            // The old leader does not hear its successor, so it is the first to become a candidate.
+            Fault::FavourLeader => receiver == LEADER && self.leads(from) && !is_answer,
+            // The leader hears nobody, and from position 2 on, no server reaches the next one.
+            Fault::OneWay => receiver == LEADER || (sender > 1 && receiver == sender + 1),
+            Fault::None | Fault::Straggler | Fault::HoldAnswers | Fault::Quiet | Fault::ReleaseAnswers => {
+                false
+            }
+        }
+    }
+
+    /// Returns the range of a message's delay, in election times, and the chance that it arrives twice.
+    fn delay_and_duplicate_chance(&mut self, from: usize, to: usize, is_answer: bool) -> (Range<f64>, f64) {
+        let sender = self.role(from);
+        let minority = self.roles.len() / 2;
+        // An answer to a server that does not lead is taken for a vote.
+        let is_vote = is_answer && !self.leads(to);
+        match self.fault() {
+            Fault::Reorder if self.rng.chance(LONG_JITTER_CHANCE) => (LONG_JITTER, 0.1),
+            Fault::Reorder => (JITTER, 0.1),
+            Fault::Straggler if self.role(to) == STRAGGLER => (STRAGGLING, 0.5),
+            // Only one server answers promptly, so that the released old answers come before a majority of new ones.
+            Fault::ReleaseAnswers if is_answer && sender != minority => (SLOW, 0.0),
+            // The prompt votes are too few for a majority, unless the candidate counts their duplicates.
+            Fault::LateVotes if is_vote && sender < minority => (PROMPT, 1.0),
+            Fault::LateVotes if is_vote => (INTO_LATER_TERM, 0.0),
+            Fault::SlowAnswers if self.leads(to) && is_answer => (SLOW, 0.0),
+            _ => (PROMPT, 0.0),
+        }
     }
 
     fn role(&self, server: usize) -> usize {

@@ -39,6 +39,7 @@ impl Delimiter {
                         }
                         cell_start = at + 1;
                     }
+                    // Unlike a sign, a gap is not a token: the token after it already belongs to the next cell.
                     Delimiter::Spaces(gap) if at > 0 && token.gap >= gap => {
                         row.push(unquoted(&line[cell_start..at]));
                         cell_start = at;
@@ -50,6 +51,7 @@ impl Delimiter {
                 // A quotation can only open at the start of a cell.
                 is_quoted = !is_quoted && at == cell_start;
             }
+            // Jump over brackets, so that the comma in `(1, 2)` does not end a cell.
             at += group_length(&line[at..]).unwrap_or(1);
         }
         if cell_start < line.len() || !has_borders {
@@ -145,12 +147,14 @@ impl Column {
         {
             Column::Server
         } else if title.iter().any(|kind| begins_with_last(kind)) {
+            // `Last log term`, `lastLogIndex`
             Column::LastEntries
         } else if says_only(title, words::INDEX) {
             Column::Indexes
         } else if says_only(title, words::LOG) {
             Column::Logs
         } else if says_only(title, words::TERM) {
+            // `Log term` stands above the terms of entries, and `Term` above current terms.
             if title[0].is_any(words::LOG) { Column::Logs } else { Column::Terms }
         } else if says_only(title, words::STATE) {
             Column::States

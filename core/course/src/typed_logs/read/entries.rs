@@ -193,6 +193,7 @@ fn command_length(tokens: &[Token]) -> usize {
 /// The same brackets hold entries such as `(1, x=3)`, remarks such as `(2 entries)`, and the state of a server such as
 /// `(term 3, stale)`. Often only the tokens around them tell which it is.
 fn bracketed(before: &[Token], neighbour: &[Token], rest: &[Token]) -> Option<(Fields, usize)> {
+    // A program's output may name the type first: `Entry{term: 1}`.
     let start = if rest[0].kind.is_any(words::ENTRY_TYPE) { 1 } else { 0 };
     let end = start + group_length(&rest[start..])?;
     let Kind::Sign(open) = rest[start].kind else { return None };
@@ -213,6 +214,7 @@ fn bracketed(before: &[Token], neighbour: &[Token], rest: &[Token]) -> Option<(F
         return Some((fields, end));
     }
 
+    // The other words were read as a command. Rule out brackets in which they mean something else.
     let is_state = inner
         .iter()
         .any(|token| token.kind.is_in(&[words::LOG, words::LEADER, words::FOLLOWER, words::DOWN]));
@@ -225,19 +227,21 @@ fn bracketed(before: &[Token], neighbour: &[Token], rest: &[Token]) -> Option<(F
         return None;
     }
 
-    let is_entry = if !neighbour.is_empty() {
+    if !neighbour.is_empty() {
         // The entries of one log are written alike.
-        neighbour[0].kind == rest[0].kind && has_term_key(neighbour) == has_term_key(inner)
-    } else if has_term_key(inner) && fields.index.is_none() && !begins_list {
-        // `(term 3)` is the current term, unless more of its kind follow. A lone `[term 3]` or `(term 3, x=1)` is
-        // an entry.
-        let next_group = &after[..group_length(after).unwrap_or(0)];
-        let stands_alone = next_group.is_empty()
-            && !last.is_some_and(|token| token.kind.is_number() || token.is_any_sign_of(")"));
-        has_term_key(next_group) || (stands_alone && (open != '(' || !fields.command.is_empty()))
-    } else {
-        true
-    };
+        let is_alike = neighbour[0].kind == rest[0].kind && has_term_key(neighbour) == has_term_key(inner);
+        return is_alike.then_some((fields, end));
+    }
+    let may_be_current_term = has_term_key(inner) && fields.index.is_none() && !begins_list;
+    if !may_be_current_term {
+        return Some((fields, end));
+    }
+
+    // `(term 3)` is the current term, unless more of its kind follow. A lone `[term 3]` or `(term 3, x=1)` is an entry.
+    let next_group = &after[..group_length(after).unwrap_or(0)];
+    let stands_alone = next_group.is_empty()
+        && !last.is_some_and(|token| token.kind.is_number() || token.is_any_sign_of(")"));
+    let is_entry = has_term_key(next_group) || (stands_alone && (open != '(' || !fields.command.is_empty()));
     is_entry.then_some((fields, end))
 }
 
@@ -274,6 +278,7 @@ fn unbracketed(before: &[Token], rest: &[Token], notes: &mut Notes) -> Option<(F
         return None;
     }
     let operand = &rest[2];
+    // The entries of one log are written alike. So after a plain number, as in `1 1 2(3)`, a pair is not expected.
     let follows_number = before.last().is_some_and(|last| last.kind.value().is_some());
     // `1-1-2` is a whole log.
     let is_chain =
@@ -309,6 +314,7 @@ fn unbracketed(before: &[Token], rest: &[Token], notes: &mut Notes) -> Option<(F
         _ => return None,
     };
     let fields = Fields::read(&[rest[0].clone(), operand.clone()])?;
+    // `1-2` and `1,2` may also be two terms. That is decided later, for the whole text.
     let list_sign = matches!(sign, '-' | ',').then_some(sign);
     Some((Fields { list_sign, ..fields }, length))
 }

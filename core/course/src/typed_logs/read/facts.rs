@@ -36,28 +36,23 @@ impl<'t> Facts<'t> {
             let next = tokens.get(at + 1).map(|next| &next.kind);
             let mut length = 1;
             match &token.kind {
+                // `S1 has entries 1-3`
                 Kind::Pair { list_sign: Some('-'), .. }
                     if previous.is_some_and(|word| word.kind.is_any(&["entries"])) =>
                 {
                     return Err(token.error("this may be a range of indexes. Write the term of each entry"));
                 }
-                // `S1 T3: 1 1`.
+                // In `S1 T3: 1 1`, the term before the log is the current term.
                 Kind::Entry { index: None, .. } if !facts.has_log() && introduces_log(&tokens[at + 1..]) => {
                     facts.set_term(token)?
                 }
                 kind if kind.is_number() || matches!(kind, Kind::Blank | Kind::Dash) => match end_of_log {
-                    Some(end) if kind.is_number() => return Err(no_term(end)),
+                    None => facts.push_entry(token, previous),
+                    // In `1 x 2`, the error is at the `x`, which seemed to end the log.
+                    Some(end) if kind.is_number() => return Err(not_a_term(end)),
                     Some(_) => {}
-                    None => {
-                        let entries = facts.entries.get_or_insert_default();
-                        if let Some(bracket) = previous
-                            && bracket.kind == Kind::Open
-                        {
-                            entries.push(bracket);
-                        }
-                        entries.push(token);
-                    }
                 },
+                // `[]` is an empty log, or a missing entry.
                 Kind::Open if next == Some(&Kind::Close) => facts.entries.get_or_insert_default().push(token),
                 Kind::Close if end_of_log.is_none() => {
                     if let Some(entries) = &mut facts.entries {
@@ -66,6 +61,7 @@ impl<'t> Facts<'t> {
                 }
                 Kind::Open | Kind::Close => {}
                 Kind::Label(_) if !facts.has_log() => {}
+                // A mark such as the star in `1 2* 3` does not end the log.
                 Kind::Sign(_) if token.is_any_sign_of(words::MARKS) && !is_product(&tokens[at..]) => {
                     facts.skipped.push(token.clone());
                 }
@@ -78,6 +74,17 @@ impl<'t> Facts<'t> {
             at += length;
         }
         Ok(facts)
+    }
+
+    /// Adds an entry to the log. A bracket before it is kept, because `1 1 (2)` may mean something else than `1 1 2`.
+    fn push_entry(&mut self, entry: &'t Token, previous: Option<&'t Token>) {
+        let entries = self.entries.get_or_insert_default();
+        if let Some(bracket) = previous
+            && bracket.kind == Kind::Open
+        {
+            entries.push(bracket);
+        }
+        entries.push(entry);
     }
 
     pub(super) fn has_log(&self) -> bool {
@@ -114,6 +121,7 @@ impl<'t> Facts<'t> {
         after: &[Token],
         unknown: &Token,
     ) -> Result<(), ReadError> {
+        // `2b`, a lone `x` and `…` may stand for entries. Skipping them would shorten the log.
         let may_be_entry = match &unknown.kind {
             Kind::Word(word) => word.starts_with(char::is_numeric) || (phrase.len() == 1 && word.len() == 1),
             _ => unknown.is_any_sign_of("…?×^+~-"),
@@ -126,7 +134,8 @@ impl<'t> Facts<'t> {
         if is_about_last_entry && !self.has_log() && !log_follows {
             Err(unknown.error(WHOLE_LOGS))
         } else if continues_with_number(after) {
-            Err(no_term(unknown))
+            // The number may belong to the unknown words as well as to the log: `S1 then appends 2`.
+            Err(not_a_term(unknown))
         } else if !may_be_entry && (is_field || log_follows || (self.has_log() && !is_unit)) {
             Ok(())
         } else {
@@ -210,19 +219,23 @@ fn phrase_length(tokens: &[Token]) -> usize {
     for (at, token) in tokens.iter().enumerate().skip(1) {
         let before = &tokens[..at];
         let last = &before[at - 1];
+        // `same as` still needs its name, even after a separator.
         let follows_comma = token.gap == Gap::Break && !last.kind.is_any(&["as", "like"]);
         let is_key = token.kind.is_word() && tokens.get(at + 1).is_some_and(|next| next.kind.is_label());
         let begins_field = is_key && before.iter().all(|word| words::is_known(&word.kind));
         if follows_comma || token.kind.is_any(&["and", "but"]) || begins_field {
             return at;
         }
+        // The value in `term: 3` belongs to the phrase, but the entries in `log: 1 2` do not.
         if last.kind.is_label() {
             let is_log = token.kind.begins_log() && may_label_log(before);
             return if is_log { at } else { at + value_length(&tokens[at..]) };
         }
+        // `term 3`
         if token.kind.is_number() && expects_number(before) {
             return at + 1;
         }
+        // Any other number begins the log. A word such as `empty` stays in the phrase.
         if !token.kind.is_word() && (token.kind.begins_log() || token.kind == Kind::Close) {
             return at;
         }
@@ -270,14 +283,14 @@ pub(super) fn checked_term(term: u64, token: &Token) -> Result<u64, ReadError> {
     Err(token.error(format!("term {digits} is too high. The highest is {TERM_MAX}")))
 }
 
-fn no_term(token: &Token) -> ReadError {
+fn not_a_term(token: &Token) -> ReadError {
     token.error(format!("“{}” is no term. Write only the number of each entry's term", token.text()))
 }
 
 pub(super) fn not_understood(token: &Token) -> ReadError {
     let word = token.text();
     if word.starts_with(char::is_numeric) {
-        return no_term(token);
+        return not_a_term(token);
     }
     token.error(format!("“{word}” is not understood here. Write each server as in S1: 1 1 2 (term 3) (down)"))
 }

@@ -52,9 +52,11 @@ fn is_row_of_indexes(
         let is_series = count > 1 || numbers[0].kind.value() == Some(1);
         return (has_known_title(line) && is_series) || (is_at_top && count > 2);
     }
+    // Without such a title, only its position above the logs can mark a row of indexes.
     if !is_at_top || count < 2 || below.is_empty() {
         return false;
     }
+    // If the log below has a name, a log in this line would have one too.
     if has_name(&below[0]) && !has_name(line) {
         return notes.choose(Choice::FirstRowIsIndexes, true);
     }
@@ -62,6 +64,7 @@ fn is_row_of_indexes(
     if below.iter().any(|log| count_entries(log) > count) {
         return false;
     }
+    // `1 2` is a common log. Only longer rows are worth reporting as ambiguous if they do not look like a header.
     let is_likely = is_likely_header(line, count, below);
     (is_likely || count > 2) && notes.choose(Choice::FirstRowIsIndexes, is_likely)
 }

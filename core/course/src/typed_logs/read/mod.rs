@@ -173,6 +173,7 @@ fn pass(text: &[Vec<Token>], notes: &mut Notes) -> Result<(TypedLogs, Option<u64
     let mut lines: Vec<Vec<Token>> = Vec::new();
     // The first index of each table and of each row of indexes, with its place in the text.
     let mut starts = Vec::new();
+    // Turn each layout into plain lines, so that the later steps need not know about tables.
     while let Some(line) = rest.first() {
         let mut height = bracket_height(rest);
         if height > 1 {
@@ -200,6 +201,8 @@ fn pass(text: &[Vec<Token>], notes: &mut Notes) -> Result<(TypedLogs, Option<u64
     }
     lines.retain(|line| !line.is_empty());
 
+    // Rows of indexes would be read as logs, so take them out. All must begin at the same index, because the logs are
+    // compared position by position.
     let index_rows = take_indexes(&mut lines, notes);
     for row in &index_rows {
         if let Some(index) = row[0].kind.value() {

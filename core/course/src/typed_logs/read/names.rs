@@ -9,6 +9,8 @@ use crate::typed_logs::SERVERS_MAX;
 const RANGE_LENGTH: usize = 3;
 
 /// Returns a line with one token for each name, mark of an item, and size of the cluster.
+///
+/// For example, `server 1` becomes one name, and `S1-S3` three. Later steps then cannot take their numbers for entries.
 pub(super) fn with_names(plain: &[Token]) -> Vec<Token> {
     let kinds: Vec<&Kind> = plain.iter().map(|token| &token.kind).collect();
     let has_numbered_name =
@@ -250,12 +252,15 @@ fn item(previous: Option<&Kind>, rest: &[&Kind]) -> Option<(Kind, usize)> {
 /// `has_numbered_name` is whether the line also has a name such as `S1`, and `is_set_apart` whether a comma or a
 /// parenthesis follows the word.
 fn name_at_start(rest: &[&Kind], has_numbered_name: bool, is_set_apart: bool) -> Option<(Kind, usize)> {
+    // `The leader` is one name of two tokens.
     let has_article = matches!(rest, [the, leader, ..] if the.is_any(&["the"]) && leader.is_any(&["leader"]));
     let start = if has_article { 1 } else { 0 };
     let [kind @ Kind::Word(word), after @ ..] = &rest[start..] else { return None };
 
+    // Look past the state in `ann (leader): 1 2`, because the tokens after it decide.
     let state = if is_set_apart && !words::is_known(kind) { state_length(after) } else { None };
     let after = &after[state.unwrap_or(0)..];
+    // Some labels only look like names: `Status: 2 behind`, `Cluster 5 servers`.
     let is_note = kind.is_any(words::STATE) && after.iter().any(|next| next.is_unknown_word());
     let introduces_size = !after.is_empty() && size(after).is_some();
     if is_note || introduces_size {

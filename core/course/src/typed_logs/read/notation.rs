@@ -77,9 +77,11 @@ impl Notation {
             next_column = column.map(|column| column + 1);
 
             match (&token.kind, self.index_position) {
+                // In this text, `(1, 2)` is a list of two terms.
                 (Kind::Pair { numbers: [one, other], .. }, None) => {
                     log.extend([entry_term(*one, token)?, entry_term(*other, token)?])
                 }
+                // In `1 1 T3`, the last one may be the current term. Refuse the mixture rather than guess.
                 (Kind::Entry { .. } | Kind::Pair { .. }, _) if has_plain_numbers => {
                     return Err(token.error(DIFFERS));
                 }
@@ -90,6 +92,7 @@ impl Notation {
                 {
                     notes.skip(std::slice::from_ref(token))
                 }
+                // One number is the index, so the other is the term.
                 (Kind::Pair { numbers, .. }, Some(position)) => {
                     log.push(entry_term(numbers[1 - position], token)?)
                 }
@@ -102,6 +105,7 @@ impl Notation {
                 (Kind::Number(_) | Kind::Entry { .. }, _) => {
                     log.push(entry_term(token.kind.term().unwrap_or(0), token)?)
                 }
+                // `[]` and `_` before a later entry are holes.
                 (Kind::Open, _) if tokens[at + 1].kind == Kind::Close => log.push(0),
                 (Kind::Blank, _) => log.push(0),
                 (Kind::Open | Kind::Close, _) => {}
@@ -189,7 +193,7 @@ fn is_run_of_digits(token: &Token) -> bool {
 fn pairs_are_entries(logs: &[&[&Token]], notes: &mut Notes) -> bool {
     let has_list_sign = |sign| all_entries(logs).any(|entry| is_pair_with(entry, sign));
     let rows_of_pairs = || logs.iter().filter(|log| entries(log).count() > 1 && entries(log).all(is_pair));
-    // A bare comma also separates terms, so it proves no pair.
+    // A bare comma also separates terms, so it does not prove a pair.
     let has_row_without_commas =
         rows_of_pairs().any(|log| !entries(log).any(|pair| is_pair_with(pair, Some(','))));
     if has_list_sign(None) || has_row_without_commas {
@@ -198,6 +202,7 @@ fn pairs_are_entries(logs: &[&[&Token]], notes: &mut Notes) -> bool {
     if !all_entries(logs).all(is_pair) {
         return false;
     }
+    // Both readings fit. `[1, 2]` is simply a list, but `[(1, 2)]` and `<1, 2>` look more like one entry.
     let is_nested = logs
         .iter()
         .any(|log| log.first().is_some_and(|first| first.kind == Kind::Open) && entries(log).any(is_pair));

@@ -77,6 +77,7 @@ impl<'t> Parser<'_, 't> {
         if state.is_in(&[words::DOWN, words::UP]) {
             self.phrase.is_down = Some(state.is_any(words::DOWN) == holds);
         } else if state.is_any(words::RESTARTED) && holds {
+            // A server that has restarted is a follower, whatever it was before.
             self.take_word(&[words::UP]);
             self.phrase.is_down = Some(false);
             self.phrase.is_leader = Some(false);
@@ -87,7 +88,7 @@ impl<'t> Parser<'_, 't> {
         } else {
             return None;
         }
-        // `not the leader of term 3` gives no term.
+        // Nothing may follow a negation: in `not the leader of term 3`, the server need not be in term 3.
         (holds || self.rest.is_empty()).then_some(self)
     }
 

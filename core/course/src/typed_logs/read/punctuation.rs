@@ -166,11 +166,13 @@ fn begins_comment(before: &[Token], sign: &Token, after: &[Token]) -> bool {
         return false;
     }
     let last = &before[before.len() - 1];
+    // The number in `Node 1` is not the end of a log.
     let follows_name = matches!(before, [.., noun, _] if noun.kind.is_any(words::SERVER));
     let follows_log = !follows_name
         && (last.kind.is_number() || last.is_any_sign_of(")]}>") || last.kind.is_any(words::EMPTY));
     let follows_space = sign.gap != Gap::None;
     if sign.is_any_sign_of("→-") {
+        // Arrows and dashes also stand between entries, so words must follow: `- stale`, `- 3 behind`.
         let prose_follows = if next.kind.is_word() {
             next.gap != Gap::None
         } else {
@@ -179,8 +181,10 @@ fn begins_comment(before: &[Token], sign: &Token, after: &[Token]) -> bool {
         };
         follows_log && follows_space && prose_follows
     } else if next.kind.is_word() {
+        // `1 2 # stale`, but not `x←y`.
         follows_log || follows_space
     } else {
+        // `1 2 # 3 behind`, but not `Node #1 is down`.
         follows_log && follows_space && after.iter().any(|token| token.kind.is_word())
     }
 }
@@ -194,12 +198,14 @@ fn is_list(inner: &[Token]) -> bool {
 /// Returns what the first token of `rest` means. `None` if it only separates others.
 ///
 /// The neighbours decide: a dash separates the entries of `1-1-2`, but is kept if it stands alone. A token that is
-/// no sign stays as it is.
+/// not a sign stays as it is.
 fn meaning_of_sign(before: &[Token], rest: &[Token]) -> Option<Kind> {
     let token = &rest[0];
     let last = before.last().map(|last| &last.kind);
     let next = rest.get(1);
     let Kind::Sign(sign) = token.kind else { return Some(token.kind.clone()) };
+    // Spacing tells the uses of a dash, a dot or a question mark apart. An opening bracket or a separator does not
+    // count as a neighbour: the dash in `[-, 1]` stands alone.
     let touches_last = token.gap == Gap::None
         && before.last().is_some_and(|last| {
             last.end == token.column && !matches!(last.kind, Kind::Open | Kind::Label(':') | Kind::Stop(_))
@@ -212,7 +218,9 @@ fn meaning_of_sign(before: &[Token], rest: &[Token]) -> Option<Kind> {
         // `1 1 → 1 2` may be one log at two times.
         '→' if ends_with_two_entries(before) => Kind::Sign(sign),
         ',' | '|' | '→' => return None,
+        // `S1 & S2`
         '&' if next.is_some_and(|next| next.kind.is_word()) => return None,
+        // In `[1; 2]`, the semicolon does not end the log.
         ';' if is_in_list(before) => return None,
         // `Node #1`
         '#' if last.is_some_and(|last| last.is_in(&[words::SERVER, words::FOLLOWER])) => return None,
@@ -223,6 +231,7 @@ fn meaning_of_sign(before: &[Token], rest: &[Token]) -> Option<Kind> {
         {
             return None;
         }
+        // The bullet of a list.
         '-' if last.is_none() => Kind::Dash,
         '.' | '-' if stands_alone => Kind::Dash,
         // The dots in `5.4.1` end no sentence.

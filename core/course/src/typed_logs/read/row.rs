@@ -43,6 +43,8 @@ fn is_row_of_log(sign: char, first: &[Token], rest: &[Vec<Token>]) -> bool {
         let is_empty_log = sign == '|' && first.len() == 1 && rest.iter().all(|cell| is_blank(cell));
         !is_empty_log && !rest.iter().flatten().any(|token| token.kind.is_number())
     };
+    // Without a name, the cells matter only if an empty one marks a missing entry. Between semicolons, it may be an
+    // empty log instead.
     let has_hole = rest.iter().rev().skip_while(|cell| cell.is_empty()).any(Vec::is_empty);
     has_data && !is_title && (may_be_name(first) || (has_hole && sign != ';'))
 }
@@ -79,6 +81,7 @@ fn read_cells(
                 "it is not clear which column has the log. Write a header, as in Server | Log | Term",
             ));
         }
+        // A phrase must not run on from one cell into the next.
         if let Some(start) = tokens.first_mut() {
             start.gap = Gap::Break;
         }

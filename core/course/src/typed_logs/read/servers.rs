@@ -105,6 +105,7 @@ impl<'t> Reader<'t> {
             Ok(clauses) => clauses,
             Err(error) if stray_log(sentence).is_some() => return Err(error),
             Err(error) => {
+                // This may have been meant as the server's log. Keep the error in case no other sentence gives one.
                 if let Kind::Name(name) = &sentence[0].kind {
                     self.unread.push((name, error));
                 }
@@ -113,6 +114,7 @@ impl<'t> Reader<'t> {
         };
 
         let has_log = clauses.iter().any(|clause| clause.facts.has_log());
+        // Skipping the opening of `All but S1 are down` would reverse its meaning.
         if (has_log || clauses[0].facts.has_state())
             && let Some(word) = negation(opening)
         {
@@ -120,10 +122,12 @@ impl<'t> Reader<'t> {
         }
         let mut title = title(opening);
         match &title {
+            // Before several logs, a title may be about the first server or about all of them.
             Some(title) if title.has_state() && clauses.len() > 1 && has_log => {
                 return Err(opening[0].error(ABOUT_WHOM));
             }
             Some(_) => {}
+            // A log counts after any opening. A state alone does not, because it may be a mere supposition.
             None if has_log || gives_only_size(opening) => self.skip_prose(opening)?,
             None => return self.skip_prose(sentence),
         }
@@ -170,6 +174,7 @@ impl<'t> Reader<'t> {
         let first = &tokens[0];
         let logs = without_heading(tokens);
         let facts = Facts::read(logs);
+        // A log or a state may stand on the line below its name.
         if let Some(&subject) = self.subjects.first()
             && let Ok(facts) = &facts
             && self.drafts[subject].is_continued_by(first, facts)
@@ -201,7 +206,9 @@ impl<'t> Reader<'t> {
                 self.drafts[self.subjects[0]].heading = tokens.last();
                 Ok(())
             }
+            // The sentence may be several logs, which can only be read one by one.
             Err(_) if begins_like_log(logs) => self.add_unnamed_logs(logs, first),
+            // `Follower: …` is about a server, so it must not be skipped as prose.
             Err(error)
                 if first.kind.is_any(words::FOLLOWER) && tokens.iter().any(|token| token.kind.is_label()) =>
             {
@@ -237,7 +244,7 @@ impl<'t> Reader<'t> {
     /// Splits a row of lists into logs. Each list may be a log, as in `[1 1 2] [1 1]`, or an entry of a single log, as
     /// in `(1, 1) (2, 1)`.
     fn split_logs(&mut self, tokens: &'t [Token], mention: &Token) -> Vec<&'t [Token]> {
-        // In `[[(1, 1), (2, 1)], [(1, 1)]]`, a pair is an entry, and ends no log.
+        // In `[[(1, 1), (2, 1)], [(1, 1)]]`, a pair is an entry, and does not end a log.
         let has_lists_of_pairs = tokens
             .windows(3)
             .any(|run| run[0].kind == Kind::Open && run[1].kind == Kind::Open && is_bracketed_pair(&run[2]));
@@ -250,6 +257,7 @@ impl<'t> Reader<'t> {
             return lists;
         }
 
+        // `Follower` names one server. And if several lines have lists, a line of tuples is the log of one server.
         let has_tuples = !has_lists_of_pairs
             && tokens
                 .iter()
@@ -258,6 +266,8 @@ impl<'t> Reader<'t> {
         if is_one_log {
             return vec![tokens];
         }
+        // Both readings fit. A list with more numbers than a pair is likely a log. So are the lists of a text with only
+        // one such row, which would otherwise describe a single server.
         let has_long_list =
             tokens.windows(2).any(|pair| pair.iter().all(|token| token.kind.value().is_some()));
         let is_nested = tokens.iter().take(2).all(|token| token.kind == Kind::Open);
@@ -265,7 +275,7 @@ impl<'t> Reader<'t> {
         if self.notes.choose(Choice::ListsAreLogs, are_likely_logs) { lists } else { vec![tokens] }
     }
 
-    /// Skips words that give no log, but takes the size of the cluster from them.
+    /// Skips prose, but takes the size of the cluster from it. Refuses prose whose loss would change the answers.
     fn skip_prose(&mut self, tokens: &'t [Token]) -> Result<(), ReadError> {
         if let Some(entry) = stray_log(tokens) {
             // A title above the logs may end in a number: `Homework 3`.
@@ -275,6 +285,7 @@ impl<'t> Reader<'t> {
                 return Err(entry.error(WHOSE_LOG));
             }
         }
+        // `Two servers are down` matters for every election, but does not say which servers.
         let has_size = tokens.iter().any(|token| matches!(token.kind, Kind::Size(_)));
         if has_size
             && !self.drafts.is_empty()
@@ -300,6 +311,7 @@ impl<'t> Reader<'t> {
     /// `mention`.
     fn apply(&mut self, subjects: &[usize], facts: &Facts<'t>, mention: &Token) -> Result<(), ReadError> {
         self.notes.skip(&facts.skipped);
+        // `same as S1` copies a log, so that log must come earlier in the text.
         let entries = match facts.same_as {
             Some(token @ Token { kind: Kind::Name(name), .. }) => {
                 let entries = self.find(name).and_then(|other| self.drafts[other].entries.clone());
@@ -332,6 +344,7 @@ impl<'t> Reader<'t> {
                 return Err(mention
                     .error(format!("this server is in term {term} already. Give only its current term")));
             }
+            // Unlike a log or a term, a state may change during the text: a server crashes, and comes back.
             let leads = facts.is_leader.or(leads_after(server.is_down, facts.is_down));
             server.term = facts.term.or(server.term);
             server.is_down = facts.is_down.unwrap_or(server.is_down);

@@ -65,15 +65,18 @@ impl Table {
         let Some([first, others @ ..]) = self.columns.get(start..) else { return false };
         let has_facts = self.has(Column::Terms) || self.has(Column::LastEntries);
         let has_logs = self.has_logs();
+        // The first row may begin further right only if the columns before it are a margin, without heads.
         if self.columns[..start].iter().any(|column| *column != Column::Untitled) {
             return false;
         }
         let has_unknown = is_above_server && others.contains(&Column::Other);
         match (delimiter, first) {
+            // Any sentence can be split at single spaces, so each word must be a known head.
             (Delimiter::Spaces(Gap::Space), _) if !self.unknown_heads_are_field_names() => false,
             // With only logs below it, the lines can be read without their alignment.
             (Delimiter::Spaces(_), _) if !has_facts && !has_unknown => false,
             (_, Column::Names | Column::Indexes | Column::Untitled) => has_logs || has_facts || has_unknown,
+            // `Term | 1 | 2` is a log, but `Term | Index` is a header.
             (_, Column::Terms) => self.has(Column::Indexes) || self.has(Column::Names),
             // `ann | 1 | 2` may be a log.
             (_, Column::Other | Column::States | Column::Logs) if self.first_index().is_some() => {
@@ -196,10 +199,11 @@ impl Table {
     }
 
     /// Turns a row into a line with the name, the log and the state, in this order: `S1: 1 1 2, term = 3`. `names`
-    /// is the column of names. The line is empty if the row is about no server.
+    /// is the column of names. The line is empty if the row is not about a server.
     fn line_of_server(&self, row: &Row, names: usize, notes: &mut Notes) -> Result<Vec<Token>, ReadError> {
         let Some(first) = row.iter().flatten().next() else { return Ok(Vec::new()) };
         let name = cell_at(row, names);
+        // A row such as `Command` or `commitIndex` is not a server.
         if name.first().is_some_and(|word| word.kind.is_in(&[words::COMMAND, words::NUMBERED])) {
             notes.skip(&row.concat());
             return Ok(Vec::new());
@@ -217,11 +221,13 @@ impl Table {
                 _ => at,
             };
             let column = self.columns.get(head).copied().unwrap_or(Column::Untitled);
+            // The log also goes on through the columns without a head that follow it.
             is_in_log = Some(head) == logs || (is_in_log && column == Column::Untitled);
             if head == names {
                 continue;
             }
             if is_blank(cell) {
+                // Among entries, a blank cell is a missing entry. Elsewhere it means nothing.
                 if is_in_log || matches!(column, Column::Entries(_)) {
                     line.push(first.with(Kind::Blank));
                 }
@@ -236,6 +242,7 @@ impl Table {
                 Column::Logs => {
                     return Err(cell[0].error("this is a second log in its row. Keep one column of logs"));
                 }
+                // A bare `3` or `yes` has a meaning only together with its head.
                 Column::Terms | Column::Flags => {
                     state.extend(remark(&as_field(&self.header[head], cell), notes))
                 }
@@ -262,6 +269,7 @@ impl Table {
         notes: &mut Notes,
     ) -> Result<Vec<Vec<Token>>, ReadError> {
         let mut names = self.position(Column::Names);
+        // If no head says where the names are, they are in the first column, unless that has another use.
         if names.is_none() && indexes != 0 && terms != 0 {
             names = Some(0);
         }
@@ -278,6 +286,7 @@ impl Table {
             }
             let term_token = &row[terms][0];
             lines[current].push(term_token.with(Kind::Entry { term, index: Some(index) }));
+            // The logs hold only terms. Commands are noted separately, and all other cells are reported as skipped.
             if let Some((_, command)) = self.header.iter().zip(row).find(|(head, _)| is_command(head)) {
                 notes.commands.note(term_token, command);
             }
