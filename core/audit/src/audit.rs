@@ -39,7 +39,7 @@ pub struct Audit {
     zero_us: Option<u64>,
     /// A judge of no servers until the header is read.
     judge: Judge,
-    /// The position of each server and client in the judge's names, and that of each id in its messages.
+    /// The position of each server and client in the judge's names, and of each id in its messages.
     positions: BTreeMap<String, usize>,
     ids: BTreeMap<i64, usize>,
     /// The first message between servers that is of no known kind, with its type.
@@ -117,7 +117,7 @@ impl Audit {
     /// Ends the log like [`Audit::finish`]. The history is empty unless the audit began [with one](Audit::with_history).
     ///
     /// # Errors
-    /// Those of [`Audit::finish`].
+    /// The same as for [`Audit::finish`].
     pub fn finish_with_history(mut self) -> Result<(Report, History), ReadError> {
         self.feed(&[])?;
         self.read_last_line()?;
@@ -308,7 +308,7 @@ impl Audit {
         Ok(())
     }
 
-    /// Reads one event, and passes it to the judge and the history. Time never goes back, even if that of the log
+    /// Reads one event, and passes it to the judge and the history. Time never goes back, even if the log's time
     /// does.
     fn read_record(&mut self, json: &Json<'_>) -> Result<(), ReadError> {
         let (t_us, record) = Record::read(json).map_err(|problem| ReadError::at(self.now.line, problem))?;
@@ -393,7 +393,7 @@ impl Audit {
         if route.src >= servers || route.dest >= servers {
             let mut decoded =
                 Decoded::of(if route.src < servers { Message::ClientReply } else { Message::ClientRequest });
-            // Whoever exchanges messages of Raft is a member, although the header does not list it.
+            // Any node that exchanges Raft messages is a member, although the header does not list it.
             let as_raft = decode(&self.mapping, &mut self.guesses, send.name, send.body, Link::Unknown);
             if as_raft.unreadable.is_empty() && as_raft.message.term().is_some() {
                 let name = printable(if route.src < servers { send.dest } else { send.src });

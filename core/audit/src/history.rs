@@ -15,7 +15,7 @@ const COMMAND_CHARS_MAX: usize = 160;
 /// A whole log.
 #[derive(Debug, Default)]
 pub struct History {
-    /// The names of the servers, and then those of the clients. All numbers of servers and clients are positions here.
+    /// The names of the servers, and then of the clients. All numbers of servers and clients are positions here.
     pub names: Vec<String>,
     /// The number of servers.
     pub servers: usize,
@@ -35,7 +35,7 @@ pub struct History {
 pub struct Event {
     /// The number of the line, from 1.
     pub line: u64,
-    /// Its time, which is never before that of an earlier line.
+    /// Its time, which is never before the time of an earlier line.
     pub t_us: u64,
     pub kind: EventKind,
 }

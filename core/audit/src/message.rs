@@ -1,12 +1,12 @@
 //! A message of any program, in the words of Figure 2.
 //!
-//! Terms and indexes are signed, and are those of the program: an empty log may end at index -1, 0 or 1.
+//! Terms and indexes are signed, and counted as the program counts them: an empty log may end at index -1, 0 or 1.
 
 use std::fmt;
 
 /// The position of an entry. It also stands for the whole log up to that entry (Log Matching, §5.3).
 ///
-/// The order is that of §5.4.1: the greater position is more up-to-date.
+/// The order follows §5.4.1: the greater position is more up-to-date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
     pub term: i64,
@@ -32,7 +32,7 @@ pub enum Message {
     /// A server asks whether it could win an election (thesis 9.6), or sends a request that may mean this.
     PreVote(VoteRequest),
     PreVoteReply {
-        /// The term of the voter, or that of the request.
+        /// The term of the voter, or of the request.
         term: Option<i64>,
         /// Whether the server would vote.
         granted: bool,

@@ -6,12 +6,12 @@ use serde::Serialize;
 
 /// The result of an audit. As JSON, it is the output of `mini-raft audit --format json`.
 ///
-/// Times are those of the log. If its first event is later than a minute, they count from that event.
+/// Times come from the log. If its first event is later than a minute, they count from that event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Report {
     /// The first violation of each broken rule, the earliest first.
     pub findings: Vec<Finding>,
-    /// What looks wrong, but rests on time. A hint is no verdict.
+    /// What looks wrong, but depends on timing. A hint is not a verdict.
     pub hints: Vec<Hint>,
     /// What could not be checked in this log, and why, in one or two sentences each.
     pub unchecked: Vec<String>,
@@ -47,7 +47,7 @@ impl Report {
             1 => ("This run broke 1 rule".into(), None),
             rules => (
                 format!("This run broke {rules} rules"),
-                Some("Mend the first: the others often follow from it."),
+                Some("Fix the first: the others often follow from it."),
             ),
         }
     }
@@ -56,7 +56,7 @@ impl Report {
 /// A rule that the run broke.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Finding {
-    /// The name of the rule: that of its switch, where there is one.
+    /// The name of the rule. If the rule has a switch, both have the same name.
     pub rule: &'static str,
     /// The line that completes the proof, from 1.
     pub line: u64,
@@ -72,7 +72,7 @@ pub struct Finding {
     pub section: &'static str,
     /// The lines that prove the violation, in the order of the log.
     pub evidence: Vec<Evidence>,
-    /// The usual cause of this evidence in a program, and how to mend it. It names two if two fit.
+    /// The usual cause of this evidence in a program, and how to fix it. It names two if two fit.
     pub cause: String,
     /// The number of the lesson on this rule, for the link `#lesson=5`.
     pub lesson: u32,

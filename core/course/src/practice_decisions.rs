@@ -374,7 +374,7 @@ impl Search {
         known.zip(world.machine(other)).is_some_and(|(entry, other)| !log_of(other).holds(entry.id()))
     }
 
-    /// Returns a server whose log is longer than that of another, but has an older last term. It is not the newest leader.
+    /// Returns a server whose log is longer than another's, but has an older last term. It is not the newest leader.
     fn longer_but_older(&self) -> Option<NodeId> {
         let world = self.run.world();
         for machine in world.machines() {

@@ -1,4 +1,4 @@
-//! Sites: names for groups of servers that stand in one place. They are no part of a scenario, and do not change a run.
+//! Sites: names for groups of servers that stand in one place. They are not part of a scenario or its run.
 
 use mini_raft_protocol::NodeId;
 use mini_raft_sim::scenario_reader::{Field, Object};

@@ -56,7 +56,8 @@ pub(super) fn finding(finding: &Finding) -> String {
 
 pub(super) fn hint(hint: &Hint) -> String {
     let title = Style::of_stdout().bold(&format!("Hint: {}", hint.rule));
-    let first = format!("{title}, at line {}. This rests on time, so it proves no mistake.\n", hint.line);
+    let first =
+        format!("{title}, at line {}. This depends on timing, so it does not prove a bug.\n", hint.line);
     first + &labelled("Seen", &hint.text) + &labelled("Usual cause", hint.cause)
 }
 

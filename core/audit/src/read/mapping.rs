@@ -89,7 +89,7 @@ impl Mapping {
     /// values that mean yes: `"success": {"field": "Err", "yes": [0]}`.
     fn read_section(&mut self, section: &str, names: &Json<'_>) -> Result<(), String> {
         let fields: Vec<&&Field> = FIELDS.iter().filter(|field| field.section == section).collect();
-        // "types" gets here only if it is no object, which is reported below.
+        // "types" gets here only if it is not an object, which is reported below.
         if fields.is_empty() && section != "types" {
             let mut known: Vec<&str> = FIELDS.iter().map(|field| field.section).collect();
             known.dedup();

@@ -35,9 +35,9 @@ const SHOWN_CHARS_MAX: usize = 60;
 pub struct ReadError {
     /// The line, from 1.
     pub line: u64,
-    /// What is wrong, and how to mend it.
+    /// What is wrong, and how to fix it.
     pub problem: String,
-    /// Whether a [`Mapping`] can mend it. The problem then shows what to write.
+    /// Whether a [`Mapping`] can fix it. The problem then shows what to write.
     pub needs_mapping: bool,
 }
 

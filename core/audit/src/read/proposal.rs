@@ -120,14 +120,14 @@ fn describes_without_last(path: &str, field: &Field, has_term: bool) -> bool {
 fn describes(name: &str, field: &Field) -> bool {
     let has = |words: &[&str]| mentions(name, words);
     // A length may be one more than an index.
-    let is_no_index = has(&["term", "epoch", "len", "num", "count", "size", "next"]);
+    let is_other_number = has(&["term", "epoch", "len", "num", "count", "size", "next"]);
     let is_of_entry = field.section != "entry" && has(&["pre", "before", "last", "log", "commit"]);
     field.name.split('_').all(|word| match word {
         "prev" => has(&["pre", "before"]),
         "last" if field.section == "install_snapshot" => has(&["last", "includ", "snap", "base"]),
         "last" => has(&["last", "latest"]) && !has(&["commit", "appl"]),
-        "index" => has(&["ind", "id", "pos"]) && !is_no_index,
-        "commit" => has(&["commit"]) && !is_no_index,
+        "index" => has(&["ind", "id", "pos"]) && !is_other_number,
+        "commit" => has(&["commit"]) && !is_other_number,
         "term" => has(&["term", "epoch"]) && !(field.name == "term" && is_of_entry),
         "entries" => has(&["entr", "log"]),
         "success" | "granted" => has(&["suc", "grant", "accept", "yes"]) && !has(&["not", "un"]),

@@ -17,7 +17,7 @@ pub(crate) struct Header<'a> {
 }
 
 impl<'a> Header<'a> {
-    pub(crate) const MISSING: &'static str = "this is no message log; its first line must be like \
+    pub(crate) const MISSING: &'static str = "this is not a message log; its first line must be like \
         {\"format\":\"raft-messages\",\"version\":1,\"nodes\":[\"n0\",\"n1\",\"n2\"]}";
 
     pub(crate) fn read(line: &'a Json<'a>) -> Result<Header<'a>, String> {

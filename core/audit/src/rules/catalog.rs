@@ -58,7 +58,7 @@ rules! {
 
     HIGHER_TERM_ADOPTED, "higher-term-adopted", OwnWords, "§5.1; Figure 2, All Servers", 3, "higher-term-adopted",
     "A server that gets a request with a higher term adopts that term.",
-    "One handler, often that of InstallSnapshot, returns before it adopts the term. Do that first in every handler.";
+    "One handler, often the one for InstallSnapshot, returns before it adopts the term. Do that first in every handler.";
 
     STALE_TERM_REJECTED, "stale-term-rejected", OwnWords, "§5.1; Figure 2, rule 1 of both RPCs", 8, "stale-term-rejected",
     "A server refuses a request of an old term.",

@@ -1,6 +1,6 @@
 //! Chooses the cause of a finding by what happened to the server before.
 //!
-//! Several mistakes break the same rule, often long after they were made. Nothing here decides whether a rule is
+//! Different bugs break the same rule, often long after they took effect. Nothing here decides whether a rule is
 //! broken. It runs once for a rule, so it may read all messages again.
 
 use std::collections::BTreeSet;

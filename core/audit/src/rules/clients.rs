@@ -182,7 +182,7 @@ impl Clients {
                 request
             }
             Some((_, State::Refused)) | None => {
-                // A client that asks anew has given up waiting.
+                // A client that sends a new request has given up waiting.
                 if let Some(last) = last {
                     self.end(last, Err(ClientError::Unknown), at, out);
                 }

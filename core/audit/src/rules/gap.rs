@@ -134,7 +134,7 @@ impl Gap {
                 format!("Messages that Figures 2 and 13 do not have, such as \"{name}\" in line {line}.")
             }
             Gap::UnknownOperation => format!(
-                "Clients from line {line} on: \"{name}\" is no read, write or cas of Maelstrom's key-value store."
+                "Clients from line {line} on: \"{name}\" is not a read, write or cas of Maelstrom's key-value store."
             ),
             Gap::Undecided => format!(
                 "Some answers to clients, first at line {line}: too many requests for one key had no definite answer."

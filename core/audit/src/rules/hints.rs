@@ -1,4 +1,4 @@
-//! What looks wrong but rests on time. A slow machine can cause each of these, so none is a verdict.
+//! Symptoms that depend on timing. A slow machine can cause each of these, so none is a verdict.
 
 use std::collections::BTreeMap;
 
@@ -203,7 +203,7 @@ impl Hints {
             return;
         }
         // Hearing a leader is a good reason to restart the election timer, so the count of refused candidates begins
-        // anew.
+        // again.
         if matches!(request.message, Message::AppendEntries(_) | Message::InstallSnapshot(_)) {
             server.refused.clear();
         }

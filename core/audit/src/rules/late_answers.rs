@@ -91,7 +91,7 @@ impl<'a> Search<'a> {
     /// Finds the last vote of an earlier election that the server can have counted in this one.
     fn old_vote(&self) -> Option<Suspect<'a>> {
         let mut since = self.term_entered()?;
-        // A server that never asked for votes in this term keeps no count, so the vote must have come just before.
+        // A server that never asked for votes in this term is not counting them, so the vote must be recent.
         if self.last_request.message.term().is_none_or(|term| term < self.term) {
             since = since.max(self.last_request.at.line);
         }
@@ -124,7 +124,7 @@ impl<'a> Search<'a> {
             .late_answers(since, reached)
             .filter(|late| {
                 let Some(term) = late.answer.message.term() else { return false };
-                // A program with this mistake either shows the very term of the answer, or has stepped down because
+                // A program with this bug either shows the very term of the answer, or has stepped down because
                 // that term is above the one of its request.
                 term == self.term || (late.request_term < term && term < self.term)
             })

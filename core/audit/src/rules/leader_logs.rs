@@ -202,7 +202,7 @@ impl LeaderLogs {
     /// Notices a request that contradicts how the judge counts entries: on from `prev_log`, through all terms.
     ///
     /// For example, the entries of term 3 were first sent after index 7, and a request now names entry 1 of term 3.
-    /// That program may count anew in each term, so the rules about indexes must not accuse it.
+    /// That program may restart its count in each term, so the rules about indexes must not accuse it.
     pub(super) fn check_numbering(
         &mut self,
         request: &Envelope,
@@ -224,7 +224,7 @@ impl LeaderLogs {
             self.starts.entry(term).or_insert(Position { index: named.index + older_count as i64, ..named });
         }
         // A follower that stored an entry at a wrong index breaks a rule. But the creator of an entry knows its index,
-        // and a count that begins anew in each term shows at index 0 or 1.
+        // and a count that restarts in each term shows at index 0 or 1.
         if let Some(start) = self.starts.get(&named.term)
             && start.term != named.term
             && named.index <= start.index

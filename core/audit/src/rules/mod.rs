@@ -8,7 +8,7 @@
 //! | `server_logs` | what a server must still hold, and what it cannot hold |
 //! | `commits` | a leader commits by a majority, in its own term |
 //! | `clients` | linearizability |
-//! | `hints` | what rests on time |
+//! | `hints` | symptoms that depend on timing |
 //!
 //! `causes`, `late_answers` and `witness` explain a finding, and `summary` a run without one.
 //!

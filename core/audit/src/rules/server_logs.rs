@@ -435,7 +435,7 @@ impl ServerLog {
     }
 }
 
-/// Returns whether the entry can be among those of the request.
+/// Returns whether the entry can be among the request's entries.
 fn may_bring(append: &Append, entry: Position, logs: &LeaderLogs) -> bool {
     (append.prev_log.index + 1..=append.last.index).contains(&entry.index)
         && !logs.conflict(entry, append.last)

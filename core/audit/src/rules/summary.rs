@@ -88,7 +88,7 @@ impl Judge {
                 self.verdicts.names[node]
             ),
             None => format!(
-                "Nobody was elected: servers asked for votes in {}, but none got those of a majority.",
+                "Nobody was elected: servers asked for votes in {}, but none got a majority.",
                 counted(elections, "term")
             ),
         }

@@ -90,7 +90,7 @@ impl Terms {
     fn check(&self, exchange: &Exchange<'_>, floor: TermFloor, out: &mut Verdicts) {
         let Exchange { request, answer, arrival, crash, .. } = exchange;
         let asked = request.message.term();
-        // The term of an answer proves nothing if the program may just repeat that of the request.
+        // The term of an answer proves nothing if the program may just repeat the request's term.
         let is_own_term = if exchange.is_accepted() {
             !self.with_own_terms.is_empty()
         } else {

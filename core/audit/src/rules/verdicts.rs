@@ -77,7 +77,7 @@ impl Verdicts {
         self.diagnosed(rule, at, subject, |names| Diagnosis::of(proof(names)));
     }
 
-    /// Like [`Verdicts::broken`], for a rule that several mistakes can break.
+    /// Like [`Verdicts::broken`], for a rule that several bugs can break.
     ///
     /// Only the first violation of a rule is explained by `diagnose`. Later ones are counted.
     pub(super) fn diagnosed(

@@ -29,7 +29,7 @@ fn a_candidate_may_send_the_length_of_its_log() {
 }
 
 #[test]
-fn a_pre_vote_is_no_vote() {
+fn a_pre_vote_is_not_a_vote() {
     let marks = [
         ("type", json!("Raft.RequestPreVote")),
         ("type", json!("straw_vote")),

@@ -74,7 +74,7 @@ fn an_error_names_its_line() {
     }
     for (file, problem) in [
         (&b""[..], "empty"),
-        (b"{}", "no message log"),
+        (b"{}", "not a message log"),
         (b"\xfd7zXZ\0\n", "compressed"),
         (br#"{"format":"raft-messages","version":2}"#, "version"),
         (&vec![b'x'; 17 << 20], "longer than"),

@@ -38,7 +38,7 @@ fn a_term_that_goes_back_is_found() {
 }
 
 #[test]
-fn the_term_of_a_leader_must_be_adopted_but_that_of_a_candidate_need_not() {
+fn a_leaders_term_must_be_adopted_but_a_candidates_term_need_not() {
     let mut script = Script::replicated();
     script.elect("a", "b", 3, (2, 1));
     script.ask("a", "c", vote(3, (2, 1)), granted(1, false));

@@ -69,7 +69,7 @@ fn random_runs_of_correct_raft_raise_no_alarm() {
 }
 
 #[test]
-fn the_library_raises_no_alarm_where_raft_keeps_its_promises() {
+fn the_library_raises_no_alarm_where_rafts_guarantees_hold() {
     for mut scenario in scenario::library().iter().map(|builtin| builtin.scenario()) {
         if short_or_full(true, false) {
             scenario.end_at(scenario.until.min(Micros::from_millis(3_000)));

@@ -212,7 +212,7 @@ fn a_server_may_be_alone() {
 }
 
 #[test]
-fn a_program_may_count_its_entries_anew_in_each_term() {
+fn a_program_may_restart_its_indexes_in_each_term() {
     for first in [0, 1] {
         let mut script = Script::new();
         script.elect("a", "b", 1, (0, 0));

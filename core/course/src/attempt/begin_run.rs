@@ -35,9 +35,9 @@ pub struct NewRun {
 /// One of the runs of a lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum RunOf {
-    /// That of the cards with this scene. It has a judge for each of [`judged_pages`].
+    /// The run of the cards with this scene. It has a judge for each of [`judged_pages`].
     Cards(Option<usize>),
-    /// That of this task, with the judges of [`checklist::checks`].
+    /// The run of this task, with the judges of [`checklist::checks`].
     Task(usize),
 }
 
@@ -56,7 +56,7 @@ pub(super) struct Script<'l> {
 }
 
 impl Attempt {
-    /// Begins the run anew, at the moment at which the student needs it for the current page.
+    /// Restarts the run, at the moment at which the student needs it for the current page.
     pub fn begin_run(&mut self) -> NewRun {
         self.begin_run_at(self.moment())
     }
@@ -69,7 +69,7 @@ impl Attempt {
         }
     }
 
-    /// Begins the run anew for a demonstration. That of an answer begins at its question.
+    /// Restarts the run for a demonstration. The demonstration of an answer begins at its question.
     pub fn rewind(&mut self) -> NewRun {
         self.begin_run_at(self.start_time())
     }
@@ -93,7 +93,7 @@ impl Attempt {
         NewRun { scenario: self.shown_scenario(&start), timeline, events, is_other_run: false }
     }
 
-    /// Begins the current task anew with these settings, because other timers are one way to a goal. Returns `None` if
+    /// Restarts the current task with these settings, because other timers are one way to a goal. Returns `None` if
     /// more than the timers differs, or if the task begins after steps that need the original ones.
     pub fn begin_task_with(&mut self, setup: &Setup) -> Option<NewRun> {
         let Page::Task(_) = self.page() else { return None };
@@ -162,7 +162,7 @@ impl Attempt {
     }
 
     /// Returns how long the student waits, from the start of the current page's run, until each condition comes
-    /// true: that of the task, or those of the cards. Conditions that are true from the start are left out.
+    /// true: the task's, or the cards'. Conditions that are true from the start are left out.
     pub fn waits(&self) -> Vec<Micros> {
         let script = self.script();
         let moments: Vec<Micros> = match self.run_of_page() {
@@ -212,7 +212,7 @@ impl Attempt {
         if run.now() != self.start_time() {
             return true;
         }
-        // The student has changed the run if it has a command, beyond those of the scenario, that the lesson does
+        // The student has changed the run if it has a command, beyond the scenario's own, that the lesson does
         // not plan.
         let planned = start.moments(steps);
         let mut added_steps = run.journal().iter().skip(start.scenario.steps.len());

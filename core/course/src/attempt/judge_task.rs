@@ -84,7 +84,7 @@ impl Attempt {
         })
     }
 
-    /// The position of the current page's judge among those of the run.
+    /// The position of the current page's judge among the run's judges.
     fn judge_index(&self) -> Option<usize> {
         match (self.page(), self.state.run_of) {
             (Page::Card(page), RunOf::Cards(scene)) => {

@@ -114,7 +114,7 @@ impl Attempt {
         &self.steps
     }
 
-    /// The position of the first page of this step, or else that of the last page.
+    /// The position of the first page of this step, or else of the last page.
     pub fn first_page_of(&self, step: usize) -> usize {
         self.steps.iter().position(|other| *other == step).unwrap_or(self.pages.len() - 1)
     }

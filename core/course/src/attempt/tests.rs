@@ -68,7 +68,7 @@ fn every_button_does_its_page_without_a_long_wait_and_leaves_the_run_that_the_ne
     }
 }
 
-/// The right answer and the tests of the texts play the steps as those of a scenario. Those come before the other events
+/// The right answer and the tests of the texts play the steps as a scenario. Its steps come before the other events
 /// of their moment, and the commands of a button after them, so a step must not coincide with an event that matters.
 #[test]
 fn a_button_makes_the_same_run_as_the_steps_of_a_scenario() {
@@ -100,7 +100,7 @@ fn waiting_for_a_timer_is_played_faster_than_the_election() {
 }
 
 #[test]
-fn a_page_begins_anew_if_the_run_has_passed_what_it_is_about() {
+fn a_page_restarts_if_the_run_has_passed_what_it_is_about() {
     for (mut attempt, mut timeline) in at_each(|page| matches!(page, Page::Card(_))) {
         if attempt.action(timeline.present()) == Action::Demonstrate {
             play(attempt.demonstrate(timeline.present()), &mut timeline);

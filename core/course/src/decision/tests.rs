@@ -258,7 +258,7 @@ fn each_trap_is_on_a_sheet_and_does_harm_there() {
 }
 
 #[test]
-fn what_a_scenario_does_after_the_case_is_no_consequence_of_the_answer() {
+fn what_a_scenario_does_after_the_case_is_not_a_consequence_of_the_answer() {
     for (name, mut lesson) in sheets().into_iter().flat_map(|(_, sheet)| sheet.questions) {
         let Some(case) = lesson.case() else { continue };
         let expected = lesson.consequence(&case, &|_| true);

@@ -84,7 +84,7 @@ fn a_run_without_a_rule_says_so_first() {
     }
 }
 
-/// A reader would take the name of a city for that of a site.
+/// A reader would take the name of a city for the name of a site.
 #[test]
 fn no_run_with_sites_writes_a_city() {
     for entry in entries().filter(|entry| !entry.sites().is_empty()) {

@@ -45,7 +45,7 @@ pub struct Guide {
     pub hides: Parts,
     /// The sites of the lesson's run.
     pub sites: Vec<Site>,
-    /// Those of each task that has a run of its own.
+    /// The sites of each task that has a run of its own.
     pub tasks_sites: Vec<Option<Vec<Site>>>,
 }
 

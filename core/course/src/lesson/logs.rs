@@ -13,7 +13,7 @@ impl Logs {
     /// Whether a server can have the log at this position.
     pub fn can_exist(&self, position: usize) -> bool {
         let log = &self.logs[position];
-        // A leader appends at the end (§5.3), and its term is never lower than that of an entry before.
+        // A leader appends at the end (§5.3), and its term is never lower than an earlier entry's term.
         let is_a_log = !log.contains(&0) && log.is_sorted();
         is_a_log && self.term_with_two_pasts(position).is_none()
     }

@@ -81,7 +81,7 @@ pub struct Card {
 /// A question that the student answers before the run does.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Prediction {
-    /// The number of the card before which it is asked, from 1. The number after that of the last card means that it is
+    /// The number of the card before which it is asked, from 1. The number after the last card's means that it is
     /// asked at the end.
     pub before: usize,
     /// The question in the words that the student reads.
@@ -156,7 +156,7 @@ pub struct Task {
     pub say: String,
     /// It is achieved when this is true for the first time.
     pub when: Check,
-    /// The run in which it begins, if not that of the lesson.
+    /// The run in which it begins, if that is not the lesson's run.
     pub start: Option<StartingPoint>,
     /// Acts that are not allowed, because they would miss the point.
     pub forbid: Vec<Forbidden>,
@@ -231,7 +231,7 @@ impl Lesson {
         })
     }
 
-    /// The checks of the cards that have one, then those of all tasks.
+    /// The checks of the cards that have one, then the checks of all tasks.
     fn checks(&self) -> Vec<Check> {
         let cards = self.cards.iter().filter_map(|card| card.when.clone());
         cards.chain(self.tasks.iter().map(|task| task.when.clone())).collect()

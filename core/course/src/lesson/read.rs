@@ -70,7 +70,7 @@ fn read_sheet(object: &Object<'_>) -> Option<Sheet> {
     Some(Sheet { title: title?, after: after? as usize, questions: questions? })
 }
 
-/// A question of a sheet, with its name. `hides` is that of the sheet.
+/// A question of a sheet, with its name. `hides` comes from the sheet.
 fn sheet_question(field: &Field<'_>, hides: Parts) -> Option<(String, Lesson)> {
     let object = field.object()?;
     let name = label(&object, "name");

@@ -89,7 +89,7 @@ pub(super) fn flag(field: &Field<'_>) -> bool {
 }
 
 /// Reads the pages of a card. A page may begin a run of its own, which lasts for the rest of the card, or until a
-/// page returns to that of the lesson.
+/// page returns to the lesson's run.
 fn card(object: &Object<'_>, lesson: &Bounds, scenes: &mut Vec<Scene>) -> Option<Vec<CardPage>> {
     let mut run = PageRun::of_lesson(lesson);
     if object.given("scenario").is_some() {

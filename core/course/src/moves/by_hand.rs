@@ -57,7 +57,7 @@ fn network() -> NetworkSetup {
     NetworkSetup { latency: (LATENCY, LATENCY), ..NetworkSetup::default() }
 }
 
-/// Returns the moment at which the moves of a scenario begin. `None` if it is no run by hand.
+/// Returns the moment at which the moves of a scenario begin. `None` if it is not a run by hand.
 pub fn start(scenario: &Scenario) -> Option<Micros> {
     let first = scenario.key_moments.first().filter(|first| first.title == START_TITLE)?;
     has_settings(&scenario.setup).then_some(first.at)

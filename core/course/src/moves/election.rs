@@ -141,7 +141,7 @@ pub(crate) fn end_loss(from: NodeId, to: NodeId) -> Command {
     Command::Network { from: Some(from.into()), to: Some(to.into()), change }
 }
 
-/// Starts all nodes anew but the spared ones.
+/// Restarts all nodes except the spared ones.
 pub(crate) fn restart(trial: &mut Trial, is_spared: &dyn Fn(&Machine) -> bool) {
     let mut commands = Vec::new();
     for machine in trial.run.world().machines() {

@@ -66,7 +66,7 @@ pub enum Refusal {
     Leads(NodeId),
     /// The server would lose this election.
     CannotWin(Ballot),
-    /// The server is no leader.
+    /// The server is not a leader.
     NotLeader(NodeId),
     /// The server is down, or no leader is connected to it.
     NotReached(NodeId),

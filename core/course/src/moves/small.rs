@@ -33,7 +33,7 @@ pub enum SmallMove {
     DeliverAll,
 }
 
-/// Returns the client that can ask again: the latest one without an answer, and that of a short cut only if no other is.
+/// Returns the client that can ask again: the latest one without an answer. A short cut's client comes last.
 pub fn unanswered_client(world: &World) -> Option<(&ClientId, &Operation)> {
     let open = world.clients().filter_map(|client| Some((client.id(), client.operation()?)));
     open.max_by_key(|(_, operation)| (!operation.is_asked_once(), operation.started_at))

@@ -34,7 +34,7 @@ pub fn split_vote(run: &Run) -> Option<(Micros, Vec<Command>)> {
 /// Tries the strongest candidate against each other one, and returns the first commands that split the vote.
 fn split_now(run: &Run) -> Option<Vec<Command>> {
     let world = run.world();
-    // Each server that is no leader, with those that would vote for it. The most up-to-date logs come first.
+    // Each server that is not a leader, with those that would vote for it. The most up-to-date logs come first.
     let mut ballots: Vec<_> = world.machines().iter().map(|machine| ballot(world, machine)).collect();
     ballots.retain(|ballot| ballot.votes.len() > 1 && !super::leads(world, ballot.node));
     ballots.sort_by_key(|ballot| std::cmp::Reverse(ballot.granted().len()));

@@ -67,7 +67,7 @@ impl TypedLogs {
         logs
     }
 
-    /// Returns the terms that a leader may have: that of its last entry, new ones, and then unused earlier ones.
+    /// Returns the terms that a leader may have: its last entry's term, new ones, and then unused earlier ones.
     fn terms_for(&self, leader: usize) -> Vec<u64> {
         let own = self.servers[leader].log.last().copied();
         let mut used = self.logs().concat();

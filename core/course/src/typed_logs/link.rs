@@ -84,7 +84,7 @@ fn read_name(word: &str) -> Result<String, &'static str> {
     let is_short_word = (1..=WORD_MAX).contains(&word.len())
         && word.chars().all(|character| character.is_ascii_alphanumeric() || character == '_')
         && word.starts_with(char::is_alphabetic);
-    if is_short_word { Ok(String::new()) } else { Err("has a name that is no short word, such as S1") }
+    if is_short_word { Ok(String::new()) } else { Err("has a name that is not a short word, such as S1") }
 }
 
 /// An error quotes the whole `item` that the digits are from.

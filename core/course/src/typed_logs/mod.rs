@@ -3,7 +3,7 @@
 //! - [`TypedLogs::read`] reads them from a text, and [`TypedLogs::from_link`] from a link.
 //! - [`TypedLogs::existence`] finds out whether they can exist, and [`History::scenario`] plays how.
 //! - [`TypedLogs::outlook`] tells who could win an election, and which entries are safe.
-//! - [`TypedLogs::by_hand`] begins a run with them and their leaders, and [`TypedLogs::scenario`] that of their link.
+//! - [`TypedLogs::by_hand`] begins a run with them and their leaders, and [`TypedLogs::scenario`] their link's run.
 
 mod commands;
 mod existence;

@@ -51,7 +51,7 @@ impl TypedLogs {
 
 impl History {
     /// Returns a scenario that begins with empty logs, pauses after each term, and ends with the typed logs. `None` if the
-    /// simulator does not get there, which would be a mistake in this module.
+    /// simulator does not get there, which would be a bug in this module.
     pub fn scenario(&self) -> Option<Scenario> {
         let mut trial = self.logs.begin(Initial::default());
         let mut key_moments = Vec::new();
@@ -105,7 +105,7 @@ impl History {
         for (server, log) in logs.iter_mut().enumerate() {
             log.truncate(previous.map_or(0, |election| election.lengths[server]));
         }
-        // Each server has reached the term of the previous election, and none has reached that of this one.
+        // Each server has reached the term of the previous election, and none has reached this election's term.
         let lowest = previous.map_or(0, |election| election.term.0);
         let highest = self.elections[position].term.0 - 1;
         let mut initial = Initial::of_terms(&logs);

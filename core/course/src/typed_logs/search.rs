@@ -228,7 +228,7 @@ impl Search<'_> {
         Ok(states)
     }
 
-    /// Returns the state before this server led. `term` is that of its entries, if any are left.
+    /// Returns the state before this server led. `term` is the term of its entries, if any are left.
     fn state_before(&self, state: &State, leader: usize, term: Option<u64>) -> State {
         let log = self.log(state, leader);
         let mut before = state.clone();

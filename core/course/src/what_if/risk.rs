@@ -5,7 +5,7 @@ use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::safe_entries::{is_elected, is_up_to_date};
 use mini_raft_sim::servers::{configuration_of, has_lost_disk, is_committed, log_of};
 
-use super::safety::{is_durability_guaranteed, keeps_promises, safe_up_to};
+use super::safety::{guarantees_hold, is_durability_guaranteed, safe_up_to};
 
 /// Whether an entry can still be lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,11 +36,11 @@ pub struct Rival {
 
 /// Returns whether this entry of a node's log can still be lost.
 ///
-/// A *rival* is a node that lacks the entry and could still be elected. Raft *keeps its promises* unless the run
+/// A *rival* is a node that lacks the entry and could still be elected. Raft's guarantees hold unless the run
 /// leaves out a rule or begins in an impossible state.
 pub fn risk(world: &World, node: NodeId, id: EntryId) -> Risk {
     if safe_up_to(world).get(node.0 as usize).is_some_and(|safe| id.index <= *safe) {
-        return if keeps_promises(world) { Risk::Safe } else { Risk::NotGuaranteed };
+        return if guarantees_hold(world) { Risk::Safe } else { Risk::NotGuaranteed };
     }
     let is_committed = is_committed(world, id);
     let is_in_a_snapshot =
@@ -49,7 +49,7 @@ pub fn risk(world: &World, node: NodeId, id: EntryId) -> Risk {
         // A snapshot proves that some entry is committed at this index, but not which one.
         Risk::Hidden
     } else if let Some(rival) = rival(world, id)
-        && (keeps_promises(world) || can_repair(world, rival.node))
+        && (guarantees_hold(world) || can_repair(world, rival.node))
     {
         Risk::Rival(rival)
     } else if is_committed {

@@ -13,7 +13,7 @@ pub fn safe_up_to(world: &World) -> Vec<Index> {
     // that holds only as far as it is proven for some log.
     let limit = if is_durability_guaranteed(world) {
         world.committed().index
-    } else if keeps_promises(world) {
+    } else if guarantees_hold(world) {
         committed
             .clone()
             .zip(&proven)
@@ -26,16 +26,16 @@ pub fn safe_up_to(world: &World) -> Vec<Index> {
     committed.zip(&proven).map(|(committed, proven)| committed.min(limit).max(*proven)).collect()
 }
 
-/// Returns whether Raft keeps its promises in this run: no rule is left out, and no term of a given entry can be won
+/// Returns whether Raft's guarantees hold in this run: no rule is left out, and no term of a given entry can be won
 /// again.
-pub fn keeps_promises(world: &World) -> bool {
+pub fn guarantees_hold(world: &World) -> bool {
     let setup = world.setup();
     setup.without.is_empty() && setup.initial.term_without_election(setup.nodes).is_none()
 }
 
-/// Returns whether committed entries are sure to stay: Raft keeps its promises, and no disk was lost.
+/// Returns whether committed entries are sure to stay: Raft's guarantees hold, and no disk was lost.
 pub fn is_durability_guaranteed(world: &World) -> bool {
-    keeps_promises(world) && world.machines().iter().all(|machine| machine.wipes() == 0)
+    guarantees_hold(world) && world.machines().iter().all(|machine| machine.wipes() == 0)
 }
 
 #[cfg(test)]

@@ -93,7 +93,7 @@ fn has_repaired_logs(world: &World, leader: NodeId) -> bool {
     world.committed() == leader.log().last() && voters.all(|voter| voter.log().last() == world.committed())
 }
 
-/// Returns a future in which all links work, and all nodes but the spared ones have started anew.
+/// Returns a future in which all links work, and all nodes but the spared ones have restarted.
 fn with_all_nodes(present: &Trial, is_spared: &dyn Fn(&Machine) -> bool) -> Trial {
     let mut trial = present.clone();
     let network = present.run.world().network();

@@ -71,7 +71,7 @@ impl Labs {
                 .with_context(|| format!("cannot write {}", path.display()))?;
         }
         let mut build = labs.command(Path::new("go"));
-        // An empty GOFLAGS would not hide those of `go env -w`. Without debug information, Go links faster.
+        // An empty GOFLAGS would not hide the flags from `go env -w`. Without debug information, Go links faster.
         build.current_dir(scratch).env("GO111MODULE", "off").env("GOFLAGS", "-ldflags=-w");
         build.args(["build", "-o", PREPARE, "./prepare"]);
         go::output(build, interrupted).context("cannot build the recorder, which needs Go 1.19 or later")?;

@@ -43,7 +43,7 @@ struct Run {
 }
 
 impl Run {
-    /// As for Go, a skipped test is no failure.
+    /// As in Go, a skipped test is not a failure.
     fn passed(&self) -> bool {
         matches!(self.ending, Ending::Passed | Ending::Skipped)
     }
@@ -109,7 +109,7 @@ impl Results {
         self.report_to_show().map(|(_, log, _)| log.to_owned())
     }
 
-    /// The first log with a finding; without one, that of the first failed test, or else the last.
+    /// The first log with a finding; without one, the log of the first failed test, or else the last.
     fn report_to_show(&self) -> Option<(&Run, &Path, &Report)> {
         let with_finding = self.reports().find(|(_, _, report)| !report.findings.is_empty());
         let failed = || self.reports().find(|(run, ..)| !run.passed());
@@ -267,7 +267,7 @@ impl Results {
             .flat_map(|run| run.logs.iter().map(move |(log, report)| (run, log.as_path(), report)))
     }
 
-    /// What could not be checked. A sentence that is not true of all tests names those of which it is.
+    /// What could not be checked. A sentence that applies to only some tests names them.
     fn unchecked(&self) -> Vec<String> {
         let mut tests: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
         for (run, _, report) in self.reports() {

@@ -261,7 +261,7 @@ fn result(line: &str) -> Option<(&str, Ending)> {
         .find_map(|(marker, ending)| Some((test_after(marker, line)?, ending)))
 }
 
-/// The name with which the line ends, if the marker precedes it. That of a subtest does not count.
+/// The name with which the line ends, if the marker precedes it. A subtest's name does not count.
 fn test_after<'a>(marker: &str, line: &'a str) -> Option<&'a str> {
     let (_, rest) = line.rsplit_once(marker)?;
     let name = rest.trim_start();

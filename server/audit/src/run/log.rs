@@ -112,7 +112,7 @@ impl Log {
         Some(self.audit.finish().map_err(|error| unreadable(&self.path, &error)))
     }
 
-    /// In Maelstrom's library for Go, 0 is no id, but other programs count their requests from 0. So `in_reply_to: 0`
+    /// In Maelstrom's library for Go, 0 means none, but other programs count their requests from 0. So `in_reply_to: 0`
     /// counts only if there was such a request.
     fn remove_unset_ids(&self, message: &mut Message) {
         let zero = json!(0);
@@ -146,7 +146,7 @@ impl Log {
         RequestKey { asker: asker.clone(), asked, msg_id: msg_id.to_string() }
     }
 
-    /// The names in `message` are those of servers and clients, which need no escapes.
+    /// The names in `message` belong to servers and clients, so they do not need escaping.
     fn event(&mut self, event: &str, id: u64, message: &Message, fields: &str) -> anyhow::Result<()> {
         let t_us = self.began.elapsed().as_micros();
         let Message { src, dest, .. } = message;

@@ -58,7 +58,7 @@ pub(super) fn audit(args: &Args, mapping: Mapping) -> anyhow::Result<Outcome> {
     // The servers end before the last checks, which may take a while.
     drop(network);
 
-    // If the program has failed, the report is printed only if it has a finding. Ctrl-C is no failure.
+    // If the program has failed, the report is printed only if it has a finding. Ctrl-C is not a failure.
     let has_failed = stopped.as_ref().is_some_and(|error| !error.is::<Interrupted>());
     let (mut report, stopped) = match (log.finish(), stopped) {
         (Some(Ok(report)), stopped) if !has_failed || !report.findings.is_empty() => (report, stopped),

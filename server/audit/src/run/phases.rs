@@ -30,7 +30,7 @@ enum Fault {
     FavourLeader,
     /// The held answers arrive. New answers of all but one server are slow, so only old ones could make a majority.
     ReleaseAnswers,
-    /// The leader is alone, and votes arrive in a later term. With five servers, those of one arrive at once, and twice.
+    /// The leader is alone, and votes arrive in a later term. Of five servers, one votes promptly, and twice.
     LateVotes,
     /// The leader is on the smaller side of a partition.
     Minority,

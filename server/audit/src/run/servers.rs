@@ -146,7 +146,7 @@ fn parse(name: &str, line: &[u8]) -> anyhow::Result<Message> {
             );
         }
         anyhow!(
-            "printed a line that is no message ({cause}):\n  {}\n\
+            "printed a line that is not a message ({cause}):\n  {}\n\
              Standard output is only for messages, one JSON object a line. Print everything else to standard error.",
             shortened(&line)
         )

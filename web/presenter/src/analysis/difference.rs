@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Machine, World};
-use mini_raft_course::what_if::safety::keeps_promises;
+use mini_raft_course::what_if::safety::guarantees_hold;
 use mini_raft_sim::servers::{log_of, reaches};
 
 use super::membership::{MemberKind, member};
@@ -31,7 +31,7 @@ pub fn difference(world: &World) -> Option<Difference> {
         let machine = machines.iter().find(|machine| stays_behind(world, machine))?;
         Difference::Behind(machine.id())
     };
-    keeps_promises(world).then_some(difference)
+    guarantees_hold(world).then_some(difference)
 }
 
 /// Whether a server's last entry can never be committed, because an entry of a later term was committed without it.

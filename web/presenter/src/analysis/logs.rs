@@ -4,7 +4,7 @@ use mini_raft_core::raft::{Entry, EntryId, Fact, Index, NodeId, RoleName, Term, 
 use mini_raft_core::sim::{Event, EventKind, Machine, World};
 use mini_raft_course::what_if::repair::Back;
 use mini_raft_course::what_if::risk::Risk;
-use mini_raft_course::what_if::safety::keeps_promises;
+use mini_raft_course::what_if::safety::guarantees_hold;
 use mini_raft_sim::servers::log_of;
 
 use super::commit::fate;
@@ -200,7 +200,7 @@ fn is_vote_about_logs(news: &LogNews) -> bool {
 /// Returns the two sides of the paper's Figure 8: a leader whose old entry is on a majority, and its rival.
 fn endangered_entry(world: &World) -> Option<[(NodeId, LogNews); 2]> {
     let leader = world.leading()?;
-    if leader.configuration().is_joint() || !keeps_promises(world) {
+    if leader.configuration().is_joint() || !guarantees_hold(world) {
         return None;
     }
     let entry = last_old_entry(leader)?;

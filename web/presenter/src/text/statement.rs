@@ -6,7 +6,7 @@
 use mini_raft_core::kv::Op;
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Machine, World};
-use mini_raft_course::what_if::safety::keeps_promises;
+use mini_raft_course::what_if::safety::guarantees_hold;
 
 use super::labels::full_stop;
 use super::{literals, names, refusal, sentences, server, tally, vote};
@@ -32,7 +32,7 @@ pub fn obstacle(state: &State) -> &'static str {
 
 /// Describes a state of the cluster. It cites a rule of Raft only if Raft keeps its guarantees in this run.
 pub fn state(state: &State, world: &World) -> String {
-    worded_state(state, world, keeps_promises(world))
+    worded_state(state, world, guarantees_hold(world))
 }
 
 /// Like [`state`], without the rule behind it.
@@ -182,7 +182,7 @@ fn is_old_leader(world: &World, id: NodeId) -> bool {
 }
 
 pub fn news(news: &News, world: &World) -> String {
-    worded(news, keeps_promises(world))
+    worded(news, guarantees_hold(world))
 }
 
 /// Like [`news`], without the rule behind it.

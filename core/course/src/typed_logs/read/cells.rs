@@ -105,7 +105,7 @@ pub(super) enum Column {
 }
 
 impl Column {
-    /// Returns what a column with this head holds. `None` if the cell is no head, but holds data.
+    /// Returns what a column with this head holds. `None` if the cell holds data instead of a head.
     pub(super) fn of(head: &[Token]) -> Option<Column> {
         if has_data_after_title(head) {
             return None;

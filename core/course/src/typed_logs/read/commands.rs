@@ -39,7 +39,7 @@ pub struct CommandConflict {
 pub(super) struct Commands {
     /// Each command, after the line and the column of its entry.
     written: Vec<((usize, usize), Vec<Token>)>,
-    /// Those of them whose entry is in a log.
+    /// The commands whose entry is in a log.
     placed: Vec<(NodeId, EntryId, Vec<Token>)>,
 }
 
@@ -121,7 +121,7 @@ fn normalized(command: &[Token]) -> Vec<String> {
         match &token.kind {
             // A hyphen within a word is spelling: `no-op` is `noop`.
             Kind::Word(text) | Kind::Number(text) => parts.push(text.replace('-', "")),
-            // `x+1` and `x-1` differ. But a sign alone, such as the dash in an empty cell, is no command.
+            // `x+1` and `x-1` differ. But a sign alone, such as the dash in an empty cell, is not a command.
             Kind::Sign('+' | '-') if command.len() > 1 => parts.push(token.text()),
             _ => {}
         }

@@ -284,7 +284,7 @@ pub(super) fn checked_term(term: u64, token: &Token) -> Result<u64, ReadError> {
 }
 
 fn not_a_term(token: &Token) -> ReadError {
-    token.error(format!("“{}” is no term. Write only the number of each entry's term", token.text()))
+    token.error(format!("“{}” is not a term. Write only the number of each entry's term", token.text()))
 }
 
 pub(super) fn not_understood(token: &Token) -> ReadError {

@@ -119,7 +119,7 @@ fn has_known_title(line: &[Token]) -> bool {
     title(line).all(|word| word.kind.is_in(&[words::INDEX, words::LOG, words::SERVER]))
 }
 
-/// Returns whether a line names a server or says something about one, so that its numbers are no row of indexes.
+/// Returns whether a line names a server or says something about one, so that its numbers are not indexes.
 fn is_about_server(line: &[Token]) -> bool {
     let begins_with_name = line[0].kind.is_name();
     line.iter().any(|token| {

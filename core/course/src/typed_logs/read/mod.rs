@@ -80,7 +80,7 @@ pub struct ReadError {
     pub line: usize,
     /// The character in that line, counted from 1.
     pub column: usize,
-    /// What is wrong, and how to mend it.
+    /// What is wrong, and how to fix it.
     pub cause: String,
 }
 
@@ -94,7 +94,7 @@ impl TypedLogs {
     /// Reads logs from a text.
     ///
     /// # Errors
-    /// Returns the first mistake. Logs that cannot exist are no mistake.
+    /// Returns the first error. Logs that cannot exist are not an error.
     pub fn read(text: &str) -> Result<Reading, ReadError> {
         if text.len() > TEXT_BYTES_MAX {
             return Err(error_at_start("this text is too long. Paste only the part with the logs"));

@@ -203,7 +203,7 @@ fn id(rest: &[&Kind]) -> Option<(Kind, usize)> {
     Some((Kind::Name(name_of(&name)?), 3))
 }
 
-/// Returns whether what follows `follower 1` shows that the number is no entry.
+/// Returns whether what follows `follower 1` shows that the number is not an entry.
 fn ends_name(after: &[&Kind]) -> bool {
     after.first().is_some_and(|next| next.value().is_none())
         && after
@@ -281,7 +281,7 @@ fn name_at_start(rest: &[&Kind], has_numbered_name: bool, is_set_apart: bool) ->
         // `alice [1 1 2]`, `alice [1, 2]`
         [Kind::Open, next, ..] if !words::is_known(kind) => next.is_number(),
         [Kind::Pair { list_sign: Some(_), .. }] => true,
-        // One number is too little: `Chapter 7` is no log.
+        // One number is too little: `Chapter 7` is not a log.
         _ => after.len() > 1 && after.iter().all(|kind| kind.is_number()),
     };
     if !is_name {

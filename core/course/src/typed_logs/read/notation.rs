@@ -111,7 +111,7 @@ impl Notation {
                 (Kind::Open | Kind::Close, _) => {}
                 _ => {
                     return Err(
-                        token.error("this sign is no term. Leave it out, or write _ for a missing entry")
+                        token.error("this sign is not a term. Leave it out, or write _ for a missing entry")
                     );
                 }
             }
@@ -264,7 +264,7 @@ fn first_index(logs: &[&[&Token]], position: Option<usize>) -> Result<Option<u64
     Ok(Some(first))
 }
 
-/// `position` is that of the index in a pair.
+/// `position` says which number of a pair is the index.
 fn index_of(entry: &Token, position: Option<usize>) -> Option<u64> {
     match entry.kind {
         Kind::Pair { numbers, .. } => Some(numbers[position?]),

@@ -65,7 +65,7 @@ impl<'t> Parser<'_, 't> {
     /// Reads a role, or whether the server is up: `is down`, `is not the leader`, `alive: no`.
     fn state(mut self) -> Option<Self> {
         self.take_word(&[words::STATE]);
-        // `has crashed` and `came back` are states, but `has the leader` gives no role.
+        // `has crashed` and `came back` are states, but `has the leader` does not give a role.
         let may_be_role = self.take_word(&[IS]) || !self.take_word(&[&["has", "have", "came", "comes"]]);
         let is_negated = self.take_word(&[&["not"]]);
         self.take_word(&[&["the", "a"]]);
@@ -115,7 +115,7 @@ impl<'t> Parser<'_, 't> {
         if self.phrase.has_state() && !self.take_word(&[words::LOG, &["with"]]) {
             return None;
         }
-        // These words only lead up to the log. A final `a` is no article.
+        // These words only lead up to the log. A final `a` is not an article.
         while self.take_word(&[IS, HAS, ARTICLE, words::LOG, &["of", "with"]])
             || (self.rest.len() > 1 && self.take_word(&[&["a"]]))
         {}

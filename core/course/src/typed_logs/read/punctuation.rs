@@ -234,7 +234,7 @@ fn meaning_of_sign(before: &[Token], rest: &[Token]) -> Option<Kind> {
         // The bullet of a list.
         '-' if last.is_none() => Kind::Dash,
         '.' | '-' if stands_alone => Kind::Dash,
-        // The dots in `5.4.1` end no sentence.
+        // The dots in `5.4.1` do not end a sentence.
         '.' if touches_last && touches_next && next.is_some_and(|next| next.kind.is_number()) => {
             Kind::Sign(sign)
         }

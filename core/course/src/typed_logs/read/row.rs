@@ -141,7 +141,7 @@ pub(super) fn entry(cell: &[Token], notes: &mut Notes) -> Result<Token, ReadErro
         notes.commands.note(&cell[0], suffix);
     }
     entry_in_cell(body, notes)
-        .ok_or_else(|| cell[0].error("this cell is no entry. Write the number of its term"))
+        .ok_or_else(|| cell[0].error("this cell is not an entry. Write the number of its term"))
 }
 
 pub(super) fn is_blank(cell: &[Token]) -> bool {

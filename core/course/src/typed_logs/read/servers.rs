@@ -378,7 +378,7 @@ impl<'t> Reader<'t> {
                 return Err(error.clone());
             }
         }
-        // An odd name, such as `votes` in `votes: 2`, may be a field and no server. It is in doubt only if at most
+        // An odd name, such as `votes` in `votes: 2`, may be a field, not a server. It is in doubt only if at most
         // half of the servers have one.
         let odd = self.drafts.iter().filter(|draft| draft.has_odd_name()).count();
         if odd > 0 && 2 * odd <= self.drafts.len() && !self.notes.choose(Choice::OddNameIsServer, true) {

@@ -4,7 +4,7 @@ use super::notes::Notes;
 use super::tokens::{Kind, Token};
 use super::words;
 
-/// Returns the sentences that are no questions. None is empty, and none has a [`Kind::Stop`] or a [`Kind::Item`].
+/// Returns the sentences that are not questions. None is empty, and none has a [`Kind::Stop`] or a [`Kind::Item`].
 pub(super) fn statements(lines: &[Vec<Token>], notes: &mut Notes) -> Vec<Vec<Token>> {
     let mut sentences = Vec::new();
     for line in lines {
@@ -29,7 +29,7 @@ pub(super) fn statements(lines: &[Vec<Token>], notes: &mut Notes) -> Vec<Vec<Tok
 fn lists_of_logs(sentences: &[&[Token]]) -> Vec<char> {
     let mut initials = Vec::new();
     for (position, sentence) in sentences.iter().enumerate() {
-        // `(a)` above the logs of named servers is the number of a figure, and `Q3.` that of a question.
+        // `(a)` above the logs of named servers is the number of a figure, and `Q3.` the number of a question.
         let below = sentences.get(position + 1).and_then(|next| next.first());
         if let ([mark], Some(next)) = (sentence, below)
             && (next.kind.is_name() || (next.kind.is_word() && next.line == mark.line))

@@ -321,7 +321,7 @@ fn split_header(delimiter: Delimiter, lines: &[Vec<Token>]) -> Option<Row> {
     Some(header)
 }
 
-/// Returns the cells of a line below a header. `None` if the line is no row, so that the table ends before it.
+/// Returns the cells of a line below a header. `None` if the line is not a row, so that the table ends before it.
 fn split_row(delimiter: Delimiter, header: &Row, line: &[Token]) -> Option<Row> {
     let row = delimiter.cells_below(header, line);
     let first = row.iter().find(|cell| !cell.is_empty())?;

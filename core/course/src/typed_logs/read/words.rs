@@ -9,7 +9,7 @@ pub(super) const SERVER: Words = &["server", "node", "peer", "节点", "服务�
 /// Words that are the size of the cluster together with a number.
 pub(super) const SERVERS: Words = &["servers", "nodes", "peers", "replicas"];
 pub(super) const NUMBERS: Words = &["one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
-/// Words that several logs may have before them. They are no names.
+/// Words that several logs may have before them. They are not names.
 pub(super) const FOLLOWER: Words = &["follower", "replica", "跟随者"];
 pub(super) const LEADER: Words = &["leader", "isleader", "is_leader", "领导者"];
 /// Keys whose value is the name of a server.
@@ -47,7 +47,7 @@ pub(super) const INDEX: Words = &[
     "索引",
     "日志索引",
 ];
-/// Other words after which a number is no entry.
+/// Other words after which a number is not an entry.
 #[rustfmt::skip]
 pub(super) const NUMBERED: Words = &[
     "question", "exercise", "problem", "task", "part", "quiz", "exam", "lab", "figure", "fig", "section", "page",
@@ -83,7 +83,7 @@ pub(super) const NEUTRAL: Words = &[
     "and", "but", "while", "whereas", "also", "only", "just", "then", "now", "still", "again", "later", "current",
     "currently", "suppose", "assume", "consider",
 ];
-/// Words that are no fact by themselves.
+/// Words that do not state a fact by themselves.
 pub(super) const FILLER: &[Words] =
     &[IS, HAS, ARTICLE, PREPOSITION, EACH, NEUTRAL, &["came", "comes", "same", "new"]];
 /// Words that reverse what a sentence says about the name after them.

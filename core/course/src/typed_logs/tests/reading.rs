@@ -80,9 +80,9 @@ fn a_row_of_indexes_may_begin_anywhere() {
 #[test]
 fn a_mistake_is_named_with_its_location() {
     for (text, location, cause) in [
-        ("S1: 1\nS2: 1 x 2", (2, 7), "“x” is no term"),
-        ("S1: 1.1.2", (1, 6), "“.” is no term"),
-        ("ä: 1 2b", (1, 6), "“2b” is no term"),
+        ("S1: 1\nS2: 1 x 2", (2, 7), "“x” is not a term"),
+        ("S1: 1.1.2", (1, 6), "“.” is not a term"),
+        ("ä: 1 2b", (1, 6), "“2b” is not a term"),
         ("S1: 1 100", (1, 7), "term 100 is too high"),
         ("S1: 1 (term 99999999999999999999999)", (1, 13), "term 9999999999999999… is too high"),
         ("S1: 1\n\ns1: 2", (3, 1), "s1 has a log already"),

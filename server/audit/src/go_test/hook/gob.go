@@ -72,7 +72,7 @@ func auditDecode(encoded []byte) (text []byte, err error) {
 	return d.topLevel(nil, d.definitions()), nil
 }
 
-// auditAsTransmitted returns the text that a command has in a message. That of nil, which gob refuses, is null.
+// auditAsTransmitted returns the text that a command has in a message. For nil, which gob refuses, it is null.
 func auditAsTransmitted(command interface{}) []byte {
 	var encoded bytes.Buffer
 	gob.NewEncoder(&encoded).Encode(command)
@@ -181,7 +181,7 @@ func (d *auditDecoder) value(text []byte, id int64) []byte {
 	return append(text, auditPlain(d.counted())...)
 }
 
-// members appends all fields of a struct, each with a comma. Those of an embedded struct count as its own.
+// members appends all fields of a struct, each with a comma. An embedded struct's fields count as its own.
 func (d *auditDecoder) members(text []byte, structType auditType) []byte {
 	distance := int64(d.unsigned())
 	for field, name := range structType.names {

@@ -331,7 +331,7 @@ func (l *auditLog) writeLine(line string) {
 	}
 }
 
-// stop ends the log for good, because a missing line in its middle would look like a mistake of the program.
+// stop ends the log for good, because a missing line in its middle would look like a bug in the program.
 func (l *auditLog) stop(reason string) {
 	auditTell("error", reason)
 	l.close()

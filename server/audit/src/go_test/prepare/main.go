@@ -47,7 +47,7 @@ func loadPackages(raft string, flags []string) ([]*goPackage, []string) {
 		"{{.Dir}}\t{{.ImportPath}}{{end}}{{end}}"
 	var environment []string
 	var failure error
-	// The labs have a go.mod since 2021. Those of 2020 import "../labrpc", and older ones "labrpc".
+	// The labs have a go.mod since 2021. The 2020 labs import "../labrpc", and older ones "labrpc".
 	for attempt := 0; attempt < 3; attempt++ {
 		if attempt == 1 {
 			environment = append(environment, "GO111MODULE=off")

@@ -167,7 +167,7 @@ func (n network) addField(structName string, field string) {
 	it := n.structs[structName]
 	if it.file == nil {
 		check(n.syntaxError)
-		refuse(structName + " is no struct")
+		refuse(structName + " is not a struct")
 	}
 	it.file.insert(it.Fields.Opening+1, "%s;", field)
 }
