@@ -144,7 +144,10 @@ fn the_key_moment_of_a_removed_leader_comes_after_its_removal() {
     let mut session = loaded(|scenario| scenario.name == "Remove the leader");
     session.update(PlaybackMsg::StepKeyMoment(Direction::Next));
     let leader = session.world().leader().expect("it still leads");
-    assert_eq!(session.notice().title, format!("{leader} leads the cluster without being a member"));
+    assert_eq!(
+        session.notice().title,
+        format!("{leader} is leaving: it still leads, but does not count itself")
+    );
     let node = session.world().machine(leader).and_then(|machine| machine.node()).expect("it runs");
     assert!(!node.configuration().members().contains(&leader), "{:?}", node.configuration());
 }
