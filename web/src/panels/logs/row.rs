@@ -84,7 +84,8 @@ pub(super) fn Row(
             data-down=move || (!row.read().up).to_string()
             class:framed=move || view.read().framed.contains(&node)
             data-recedes=move || view.read().receding.contains(&node)
-            style=("--end", line_after)
+            // With `:has()` instead, the browser would restyle all entries whenever the page gets a new element.
+            class:has-compared=move || !note.read().below.is_empty()
         >
             <span class="simple-name" role="rowheader" data-leader=move || leads().to_string()>
                 <span translate="no" class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
@@ -104,7 +105,7 @@ pub(super) fn Row(
             </span>
             <Cells view row cells fit controls/>
             {move || (shared.is_by_hand.get() && !shared.shows(Part::Laboratory)).then(|| places(node, column))}
-            <i class="simple-earlier" aria-hidden="true" hidden=move || row.read().last == 0></i>
+            <i class="simple-earlier" style=("--end", line_after) aria-hidden="true" hidden=move || row.read().last == 0></i>
             {frames}
             {move || progress.get().map(|progress| marks(node, progress, &fit.read()))}
             {move || side_cells(&beside.read(), node)}
