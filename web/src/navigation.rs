@@ -28,6 +28,8 @@ pub(crate) struct Navigation {
     connection: Connection,
     /// Whether a timer will save the changes.
     is_save_scheduled: Rc<Cell<bool>>,
+    /// Whether the browser may be at another entry than in the last frame. Asking it in every frame is slow on a phone.
+    may_have_moved: Rc<Cell<bool>>,
     /// The entry that the session shows. `None` before the first frame.
     entry: Rc<RefCell<Option<Entry>>>,
 }
@@ -56,19 +58,29 @@ impl Navigation {
             dispatcher,
             connection,
             is_save_scheduled: Rc::default(),
+            may_have_moved: Rc::new(Cell::new(true)),
             entry: Rc::default(),
         };
         for name in ["pagehide", "visibilitychange"] {
             let navigation = navigation.clone();
             window_event_listener_untyped(name, move |_| run.update(|session| navigation.save(session)));
         }
-        window_event_listener_untyped("popstate", move |_| dispatcher.wake());
+        for name in ["popstate", "pageshow"] {
+            let may_have_moved = navigation.may_have_moved.clone();
+            window_event_listener_untyped(name, move |_| {
+                may_have_moved.set(true);
+                dispatcher.wake();
+            });
+        }
         navigation
     }
 
     /// Shows what belongs to the browser's current entry, if that has changed: its bookmark, or else its link.
     /// Returns whether the page has left another entry for it.
     pub(crate) fn follow_browser(&self, session: &mut PageSession) -> bool {
+        if !self.may_have_moved.take() {
+            return false;
+        }
         let id = browser::entry_id();
         let is_first = match &*self.entry.borrow() {
             Some(entry) if Some(&entry.id) == id.as_ref() => return false,
