@@ -170,12 +170,7 @@ impl FrameLoop {
     fn frame(&mut self, session: &mut PageSession, now_ms: f64) -> (NextFrame, Vec<Refresh>) {
         let has_navigated = self.navigation.follow_browser(session);
         if has_navigated {
-            // These dialogs would cover what the link or Back has opened.
-            let Preferences { typed_logs_open, course_open, ending_open, scenarios_open, faq_open, .. } =
-                self.prefs;
-            for dialog in [typed_logs_open, course_open, ending_open, scenarios_open, faq_open] {
-                dialog.set(false);
-            }
+            self.close_dialogs();
         }
         let msgs = self.dispatcher.take();
         let has_input = has_navigated || !msgs.is_empty();
@@ -185,17 +180,7 @@ impl FrameLoop {
         }
         self.navigation.update_session(session, msgs);
         self.handle_outbox(session);
-        if self.watches != session.live.is_watched() {
-            self.watches = !self.watches;
-            self.connection.watch(self.watches);
-        }
-        let is_free_play = session.run().is_free_play();
-        if self.prefs.free_play.get_untracked() != is_free_play {
-            self.prefs.free_play.set(is_free_play);
-        }
-        if let Some(speed) = session.player.playback.take_speed_for_slider() {
-            self.prefs.speed.set(speed);
-        }
+        self.copy_session_state(session);
         let elapsed_ms = (now_ms - self.last_frame_ms.unwrap_or(now_ms)).clamp(0.0, FRAME_MS_MAX);
         let clock = window().performance();
         let started_ms = clock.as_ref().map_or(0.0, web_sys::Performance::now);
@@ -212,23 +197,48 @@ impl FrameLoop {
         session.player.place_messages();
         self.animation.show(session);
 
-        let plays = session.player.is_playing();
         // A paused run forgets the time of this frame, so that it does not catch up with the pause when it plays again.
-        self.last_frame_ms = plays.then_some(now_ms);
-        let next = if document().hidden() {
-            NextFrame::Idle
-        } else if plays || session.is_reading() || session.player.stage.is_gliding() {
-            NextFrame::Frame
-        } else if session.player.has_expiring()
+        self.last_frame_ms = session.player.is_playing().then_some(now_ms);
+        (self.next_frame(session, is_text_waiting), due)
+    }
+
+    /// Closes the dialogs that would cover what a link or Back has opened.
+    fn close_dialogs(&self) {
+        let Preferences { typed_logs_open, course_open, ending_open, scenarios_open, faq_open, .. } =
+            self.prefs;
+        for dialog in [typed_logs_open, course_open, ending_open, scenarios_open, faq_open] {
+            dialog.set(false);
+        }
+    }
+
+    /// A link or a lesson changes only the session, so the connection and the controls must follow it.
+    fn copy_session_state(&mut self, session: &mut PageSession) {
+        if self.watches != session.live.is_watched() {
+            self.watches = !self.watches;
+            self.connection.watch(self.watches);
+        }
+        let is_free_play = session.run().is_free_play();
+        if self.prefs.free_play.get_untracked() != is_free_play {
+            self.prefs.free_play.set(is_free_play);
+        }
+        if let Some(speed) = session.player.playback.take_speed_for_slider() {
+            self.prefs.speed.set(speed);
+        }
+    }
+
+    /// Asks for as few frames as possible, so that a paused or hidden page does not drain the battery.
+    fn next_frame(&self, session: &PageSession, is_text_waiting: bool) -> NextFrame {
+        if document().hidden() {
+            return NextFrame::Idle;
+        }
+        if session.player.is_playing() || session.is_reading() || session.player.stage.is_gliding() {
+            return NextFrame::Frame;
+        }
+        let has_work_left = session.player.has_expiring()
             || is_text_waiting
             || self.speaker.is_waiting()
-            || session.player.needs_backfill()
-        {
-            NextFrame::Soon
-        } else {
-            NextFrame::Idle
-        };
-        (next, due)
+            || session.player.needs_backfill();
+        if has_work_left { NextFrame::Soon } else { NextFrame::Idle }
     }
 
     /// Does what the session has asked of the browser.
@@ -270,11 +280,13 @@ impl FrameLoop {
         let mut due = Vec::new();
         let revision = Some(session.player.revision);
         let has_new_event = self.event_revision != revision;
+        // The first frame: the views wait, but never twice in a row.
         self.are_views_late = has_new_event && may_wait && !self.are_views_late;
         if self.are_views_late {
             return (due, true);
         }
         let has_text_waited = self.text_revision != self.event_revision;
+        // The second frame: the clock and the graphics.
         if has_new_event || !session.player.is_playing() || now_ms - self.clock_ms >= CLOCK_MS {
             self.clock_ms = now_ms;
             due.push(Refresh::Frame);
@@ -283,6 +295,7 @@ impl FrameLoop {
             self.event_revision = revision;
             due.push(Refresh::Event);
         }
+        // The third frame: the text.
         if self.text_revision == revision {
             return (due, false);
         }
