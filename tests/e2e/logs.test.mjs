@@ -98,7 +98,12 @@ for (const [screen, options, view] of [["Play", LAPTOP, "play"], ["the laborator
     const places = () => page.locator(".simple-row > :is(.simple-name, .fold)").evaluateAll((cells) => cells.map((cell) => cell.getBoundingClientRect().toJSON()));
     await frame(page);
     const withCompared = await places();
-    await page.locator(".simple-below").evaluateAll((lines) => lines.forEach((line) => line.remove()));
+    await page.locator(".simple-below").evaluateAll((lines) => {
+      for (const line of lines) {
+        line.parentElement.classList.remove("has-compared");
+        line.remove();
+      }
+    });
     for (const [position, { x, y }] of (await places()).entries()) {
       assert.equal(y, withCompared[position].y);
       // Their words may widen a column a little.
