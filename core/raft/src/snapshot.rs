@@ -48,7 +48,7 @@ impl<R: Rules> Node<R> {
         let snapshot = Arc::new(Snapshot { last_included, configuration, data });
         self.log.compact(snapshot.clone());
         self.configurations.compacted(index);
-        // All entries are on disk, or will be written before the snapshot. So all of them stay valid.
+        // Unlike a leader's snapshot, this one contradicts no entry, so what is on disk still counts as durable.
         self.durability.stage_snapshot(snapshot, self.log.last().index);
         self.note(out, || Fact::Compacted { last_included });
     }

@@ -601,15 +601,20 @@ impl<'a> Reader<'a, '_> {
             && !self.rest.iter().any(|other| may_name_verdict(&other.plain))
     }
 
-    /// Reads an answer that has no verdict. That means yes only if the program omits zeros, and zero is its yes.
+    /// Returns whether an answer without a field for its verdict means yes.
+    ///
+    /// Some programs leave out fields that are 0, false or empty, as Go's `omitempty` does. The missing field then has
+    /// that value: a missing `success` means no, and a missing `error` means yes.
     fn absent_verdict(&mut self, field: &'static Field) -> bool {
+        // An unread true or false may be the verdict under another name.
         let is_omitted =
             self.mapping.omits_zero && self.rest.iter().all(|other| other.value.flag().is_none());
         if is_omitted {
             let yes = self.mapping.yes(field).unwrap_or_default();
             return yes.iter().any(|value| matches!(value.as_str(), "0" | "false" | "\"\""));
         }
-        // A heartbeat that says nothing about the log needs no verdict.
+        // Some programs have a separate message for heartbeats, without entries or a commit index. Its receiver has no
+        // log to compare, so the answer needs no verdict.
         let is_needless =
             self.link.asked().is_some_and(|asked| asked.details.is_vague && asked.details.lacks_commit);
         if !is_needless {

@@ -113,12 +113,13 @@ impl World {
             }
             EventKind::Deliver { message, payload, .. } => {
                 self.flights.remove(message);
-                self.replay_reply(payload);
+                self.replay_match_index(payload);
             }
             EventKind::Drop { message, .. } => {
                 self.flights.remove(message);
             }
             EventKind::Invoke { client, request, op } => {
+                // A record does not say which server was asked, but an operation must name one.
                 let to = self.leader().unwrap_or(NodeId(0));
                 let operation = Operation::begun(*request, op.clone(), to, event);
                 self.client_of(client).operation = Some(operation);
@@ -197,7 +198,7 @@ impl World {
     }
 
     /// Updates a leader's `match_index` for a follower, if this message is a reply that contains one.
-    fn replay_reply(&mut self, payload: &NetworkPayload) {
+    fn replay_match_index(&mut self, payload: &NetworkPayload) {
         let NetworkPayload::Peer(Message { from, to, term, body }) = payload else { return };
         let match_index = match body {
             Body::AppendEntriesReply(reply) => match reply.outcome {

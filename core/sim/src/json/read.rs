@@ -48,7 +48,7 @@ fn common_mistake(read: &str, rest: &str) -> Option<&'static str> {
         return Some("JSON has no comma after the last item: take it out");
     }
     if rest.starts_with("```") {
-        return Some("this line is Markdown, and no JSON: take it out");
+        return Some("this line is Markdown, not JSON: take it out");
     }
     if rest.starts_with("//") || rest.starts_with("/*") || rest.starts_with('#') {
         return Some("JSON has no comments: take this one out");
@@ -155,7 +155,7 @@ mod tests {
             ("[1,]", "1:4 JSON has no comma after the last item: take it out"),
             ("{\n  \"a\": 1,\n}", "3:1 JSON has no comma after the last item: take it out"),
             ("{\"a\": 1, b: 2}", "1:10 key must be a string"),
-            ("```json\n{}\n```", "1:1 this line is Markdown, and no JSON: take it out"),
+            ("```json\n{}\n```", "1:1 this line is Markdown, not JSON: take it out"),
             ("{\"ä\" 1}", "1:6 expected `:`"),
             ("{\"a\":1,\n \"a\":1}", "2:4 the field \"a\" appears twice"),
             ("[1 2]", "1:4 expected `,` or `]`"),

@@ -185,15 +185,17 @@ impl Reference {
         self.processes.get(&node).map_or(&[], Vec::as_slice)
     }
 
+    /// Tracks how far a node's process has applied the log, and where its backlog ends. The backlog has the entries that
+    /// may be older than the process. A watcher of new changes does not get them.
     fn note_progress(&mut self, node: MachineId, step: StoreStep<'_>) {
         let Some(process) = self.processes.get_mut(&node).and_then(|all| all.last_mut()) else { return };
         match step {
             StoreStep::Applied(entry) => process.applied = entry.index.0,
             StoreStep::Backlog(end) if end.0 > process.backlog_end => {
-                // Everything after a new entry is new. A backlog that could still grow would excuse any gap in a watch.
+                // Once the node has applied an entry beyond its backlog, the backlog must not grow. Otherwise, the node
+                // could skip any change in a watch, and claim that it belongs to the backlog.
                 if process.applied > process.backlog_end {
-                    self.problems
-                        .push(format!("node-{node} takes entry {end} for old, but an earlier one for new"));
+                    self.problems.push(format!("node-{node} extends its backlog to entry {end} too late"));
                 }
                 process.backlog_end = end.0;
             }

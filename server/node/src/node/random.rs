@@ -10,6 +10,6 @@ pub(super) fn random() -> Result<u64> {
 
 pub(super) fn random_bytes<const N: usize>() -> Result<[u8; N]> {
     let mut bytes = [0; N];
-    platform::fill_random(&mut bytes).context("the system gives no random bytes")?;
+    platform::fill_random(&mut bytes).context("cannot get random bytes from the system")?;
     Ok(bytes)
 }

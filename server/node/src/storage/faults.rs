@@ -105,6 +105,7 @@ impl Faults {
         *self.armed.lock().unwrap_or_else(PoisonError::into_inner) = Armed::of(faults);
     }
 
+    /// Reads the file of faults again.
     fn reload(&self) -> io::Result<()> {
         let Some(path) = &self.source else { return Ok(()) };
         let text = match fs::read(path) {
@@ -112,6 +113,7 @@ impl Faults {
             read => read?,
         };
         let mut armed = self.armed.lock().unwrap_or_else(PoisonError::into_inner);
+        // Each fault counts its matching operations, and only a changed file may reset these counts.
         if armed.text != text {
             let faults = serde_json::from_slice(&text)
                 .map_err(|error| io::Error::other(format!("{}: {error}", path.display())))?;

@@ -141,6 +141,7 @@ fn with_leader(analysis: Analysis, leader: &Server) -> Vec<State> {
     let configuration = leader.configuration();
     let mut states = Vec::new();
     states.extend(election(analysis, Some(leader)));
+    // `Copying` counts one majority, which would be wrong in a joint configuration: that needs two.
     if configuration.is_joint() {
         let old = configuration.outgoing().len();
         let new = configuration.voters().len();

@@ -37,13 +37,15 @@ pub(crate) enum AppendAnswer {
 }
 
 impl AppendAnswer {
-    /// Reads a reply by its own fields. `None` for another message, and for a refusal without a hint, as in a message log.
+    /// Returns what a reply to AppendEntries means, or `None` for another message.
     fn of(payload: &NetworkPayload) -> Option<AppendAnswer> {
         let NetworkPayload::Peer(message) = payload else { return None };
         let Body::AppendEntriesReply(reply) = &message.body else { return None };
         Some(match reply.outcome {
+            // Logs begin at index 1, so this reply confirms no entry.
             AppendOutcome::Success { match_index: Index::ZERO } => AppendAnswer::StillLeads,
             AppendOutcome::Success { match_index } => AppendAnswer::HasUpTo(match_index),
+            // This refusal has no hint that could be shown. Those of a student's program are like that.
             AppendOutcome::Failure { conflict_index: Index::ZERO, .. } => return None,
             AppendOutcome::Failure { conflict_term, conflict_index, .. } => match conflict_term {
                 Some(term) => AppendAnswer::Conflict { term, first: conflict_index },

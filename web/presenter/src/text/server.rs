@@ -58,7 +58,7 @@ pub fn step_down(news: &News) -> Option<String> {
 }
 
 /// Says what a server did to break a property.
-pub fn offence(property: Property) -> &'static str {
+pub fn violation(property: Property) -> &'static str {
     match property {
         Property::ElectionSafety => t!("won the same term"),
         Property::VoteOnce => t!("voted twice in a term"),

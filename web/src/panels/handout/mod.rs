@@ -56,8 +56,8 @@ fn slide_page(
         .map(|mark| tr!("{server}: {remark}", server = node_name(mark.node)(), remark = mark.words));
     // If the move has delivered a message, the list of what its receiver has checked replaces the note. On paper, the
     // note may have any length.
-    let note = if words.checked.is_none() { note(&scene, f64::INFINITY) } else { Vec::new() };
-    let note = note
+    let reports = if words.checked.is_none() { note(&scene, f64::INFINITY) } else { Vec::new() };
+    let paragraphs = reports
         .iter()
         .map(|report| view! { <p>{sentence(text::sentences(&report.sentences))}</p> })
         .collect_view();
@@ -66,7 +66,7 @@ fn slide_page(
             <h1>{sentence(&words.moves[words.current])} <small>{number} " / " {count}</small></h1>
             <StillStage stage scene waiting logs/>
             <ul>{marks.map(|mark| view! { <li>{sentence(mark)}</li> }).collect_view()}</ul>
-            <aside>{note}</aside>
+            <aside>{paragraphs}</aside>
             {words.checked.map(|checked| view! { <CheckedBox checked/> })}
             <p>{sentence(words.caption)} " " <small>{sentence(words.remark)}</small></p>
         </section>

@@ -20,7 +20,7 @@ pub(super) fn Legend(view: Signal<LogView>) -> impl IntoView {
     let shared = use_shared();
     let hides_safety = move || !shared.overlays.get().shows(Overlay::Entries);
     let hides_terms = move || !shared.shows(Part::Terms);
-    // Entries that were given only by their terms show no command, like a no-op, but are no sign of a new leader.
+    // Entries that were given only by their terms show no command, like a no-op, but do not mean a new leader.
     let has_term_only_entries = move || view.read().rows.iter().any(|row| row.reach.only_terms > 0);
     // The samples have the colour of the newest entry, because grey is that of a snapshot.
     let newest_term =

@@ -33,7 +33,7 @@ fn Report(report: ReportView) -> impl IntoView {
         view! {
             <details open=is_clean>
                 <summary>{plural(hints.len() as u64, "hint", "hints")}</summary>
-                <p class="note">"A hint rests on time, so a slow computer may explain it too."</p>
+                <p class="note">"A hint depends on timing, so a slow computer may explain it too."</p>
                 <ul>{hints.into_iter().map(|hint| view! { <HintItem hint/> }).collect_view()}</ul>
             </details>
         }

@@ -118,7 +118,7 @@ fn Undo() -> impl IntoView {
     }
 }
 
-/// The button of a lecture. The laboratory has Redo among its tools.
+/// The Redo button beside Undo. Only a lecture shows it; the laboratory has its own in the menu Tools.
 #[component]
 fn Redo() -> impl IntoView {
     let dispatcher = use_dispatcher();

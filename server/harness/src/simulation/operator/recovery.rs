@@ -138,7 +138,8 @@ impl Operator {
         Ok(())
     }
 
-    /// Watches from an old index, lists from an old cursor, and deletes one of the keys: first with its old ETag, then without.
+    /// Checks that the recovered cluster refuses a watch index, a cursor and an ETag of the old cluster. Otherwise, a
+    /// client would not notice that writes were lost.
     async fn try_old_positions(
         &mut self,
         client: &mut ClusterClient,
@@ -154,15 +155,16 @@ impl Operator {
         let listed = client.list("", 1, Some(OLD_CURSOR)).await;
         ensure!(
             matches!(&listed, Err(CallFailure::Refused(problem)) if problem.status == 410),
-            "an old cursor fits"
+            "an old cursor is accepted"
         );
 
         let Some(key) = keys.keys().find(|key| !key.starts_with(ANNOUNCED_PREFIX)).cloned() else {
             return Ok(());
         };
+        // An ETag is the index of the key's last write. If the old cluster has none, any of its indexes will do.
         let tag = old_reference.lock().store.versions(&key).last().map_or(from, |version| version.index);
         let with_old_tag = client.delete(&key, &WriteCondition::Unchanged(format!("\"{tag}\""))).await?;
-        ensure!(with_old_tag.is_none(), "the old ETag {tag} of {key} fits");
+        ensure!(with_old_tag.is_none(), "the old ETag {tag} of {key} is accepted");
         ensure!(client.delete(&key, &WriteCondition::Always).await?.is_some(), "{key} cannot be deleted");
         keys.remove(&key);
         Ok(())

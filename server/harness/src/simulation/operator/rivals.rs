@@ -208,13 +208,12 @@ fn judge_flags(serving: &[Serving], started: &Started) -> Result<()> {
         let names_others = flags.peers.len() > 1
             || flags.join.is_some_and(|target| target != *machine && Some(target) != flags.own_url());
         let is_alone = status.voters.len() + status.learners.len() == 1;
-        // A node without `--join` is excused if another node was told to join it, because a join lets it serve.
+        // A recovered node may serve once another node has asked to join it, even before that one is a member. This
+        // does not excuse a node that was itself told to join another cluster.
         let is_join_target =
             started.values().any(|(_, other)| other.join == Some(*machine)) && flags.join.is_none();
-        ensure!(
-            !names_others || !is_alone || is_join_target,
-            "node-{machine} acknowledges a write alone, with {flags}"
-        );
+        let must_refuse = names_others && is_alone && !is_join_target;
+        ensure!(!must_refuse, "node-{machine} acknowledges a write alone, with {flags}");
     }
     Ok(())
 }

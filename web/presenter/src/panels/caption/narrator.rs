@@ -137,13 +137,14 @@ impl Narrator {
         ends_soon
     }
 
-    /// Remembers what stops the cluster, given its most important state.
+    /// Remembers what stops the cluster. `state` is the most important of the states that hold now.
     fn update_obstacle(&mut self, session: &PageSession, state: &State) {
         if state.is_deadlock() || matches!(state, State::TooSlow(_)) {
             self.obstacle = Some(state.clone());
             return;
         }
-        // Leaders come and go while messages are too slow, and the obstacle is not new each time.
+        // While messages are too slow, each new leader ends that state for a moment. The obstacle stays, or a screen
+        // reader would announce it again after every election.
         let is_still_slow =
             matches!(self.obstacle, Some(State::TooSlow(_))) && slow_network(session.world()).is_some();
         if !is_still_slow {

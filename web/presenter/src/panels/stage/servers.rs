@@ -341,7 +341,7 @@ fn violation_sentence(moment: &Moment, server: NodeId, violation: PartInViolatio
             tr!("{server} has committed {entry}.", entry = entry_name(moment, id))
         }
         PartInViolation::Broke(property) => {
-            tr!("{name}: {words}.", name = server, words = text::server::offence(property))
+            tr!("{name}: {words}.", name = server, words = text::server::violation(property))
         }
     }
 }

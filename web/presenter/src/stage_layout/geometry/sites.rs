@@ -50,6 +50,8 @@ impl Geometry {
             let name_places = self.name_places(row, &rows);
             self.sites.push(SiteArea { site, outline, name_places, distance_places: Vec::new() });
         }
+        // An arrow on the border of two sites shows how far apart they are. Each pair needs only one, so the site that
+        // comes first keeps its place.
         for area in 0..self.sites.len() {
             for other in self.sites[area].site + 1..sites.len() {
                 if let Some(place) = self.free_place_on_border(&self.sites[area], other, sites) {
