@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 import { gifOf, holdFrames, record } from "../tests/e2e/animation.mjs";
 import { launchBrowser } from "../tests/e2e/browser.mjs";
 import { waitAfterInput } from "../tests/e2e/input.mjs";
-import { choose, frame, nodes, send, speed, step, useTool } from "../tests/e2e/page-actions.mjs";
+import { choose, frame, goTo, nodes, pause, speed, step, useTool } from "../tests/e2e/page-actions.mjs";
 import { serveSite } from "../tests/e2e/static-server.mjs";
 
 const WIDE = { viewport: { width: 1440, height: 900 } };
@@ -21,9 +21,11 @@ const PHONE = { viewport: { width: 360, height: 640 }, deviceScaleFactor: 1.5, h
 const USUAL_SPEED = 27;
 /** Maximum number of steps for a picture. If a condition is not met by then, something is wrong. */
 const STEPS_MAX = 3_000;
+/** The time at which the network of `longLogs` heals. */
+const REPAIR_MS = 1_700;
 
 const PICTURES = [
-  { name: "wide", ...WIDE, colorScheme: "light", prepare: afterACrash },
+  { name: "wide", ...WIDE, colorScheme: "light", prepare: repairLongLogs },
   { name: "dark", ...WIDE, colorScheme: "dark", prepare: splitVote },
 ];
 
@@ -172,24 +174,40 @@ async function animatePlay(path) {
   await context.close();
 }
 
-/** Shows a crashed leader and its successor, which sends entries and heartbeats and receives answers. */
-async function afterACrash(page) {
-  const first = await steadyLeader(page, 1);
-  await send(page, "Set", { key: "name", value: "Alice" });
-  await stepUntil(page, "all have four entries", async () => (await nodes(page)).every(({ commit }) => commit >= 4));
-  await choose(page, first.name, "Crash");
-  await steadyLeader(page, 2);
-  // Without a selection, the inspector shows the leader.
+/** Shows a leader that is about to repair two logs: one is far behind, and the other has entries that must go. */
+async function repairLongLogs(page) {
+  const buffer = Buffer.from(JSON.stringify(longLogs()));
+  await useTool(page, "Library, script and files");
+  await page.locator("[data-opens]").setInputFiles({ name: "repair.json", mimeType: "application/json", buffer });
   await page.keyboard.press("Escape");
-  await send(page, "Set", { key: "city", value: "Oslo" });
-  await stepUntil(page, "many messages are under way", async () => {
-    const [all, entries, replies] = await Promise.all([
-      page.locator("[data-message]").count(),
-      under(page, "append-entries"),
-      under(page, "append-entries-reply"),
-    ]);
-    return all >= 6 && entries >= 2 && replies >= 1;
+  await pause(page);
+  await goTo(page, REPAIR_MS);
+  await page.getByRole("columnheader", { name: "the logs differ" }).first().waitFor();
+  await page.locator(".notice").waitFor({ state: "detached" });
+}
+
+/** Returns a scenario in which node-3 misses most writes, and node-0 takes two more after it is cut off. */
+function longLogs() {
+  const values = { city: ["Oslo", "Lima", "Kyiv", "Rome", "Pune"], name: ["Alice", "Bob", "Carol", "Dan", "Eve"], pet: ["cat", "dog", "fish", "owl", "frog"] };
+  const keys = Object.keys(values);
+  const writes = Array.from({ length: 15 }, (_, number) => {
+    const key = keys[number % keys.length];
+    const value = values[key][Math.floor(number / keys.length)];
+    const [start, to] = number < 11 ? [100, "node-0"] : [500, "node-1"];
+    return { at_ms: start + 70 * number, do: "set", client: "app", key, value, to };
   });
+  const faults = [
+    { at_ms: 10, do: "timeout", node: "node-0" },
+    { at_ms: 440, do: "crash", node: "node-3" },
+    { at_ms: 1_000, do: "partition", groups: [["node-1", "node-2", "node-3", "node-4"]] },
+    { at_ms: 1_020, do: "set", client: "ann", key: "city", value: "Bern", to: "node-0", once: true },
+    { at_ms: 1_040, do: "set", client: "ben", key: "pet", value: "ant", to: "node-0", once: true },
+    { at_ms: 1_120, do: "timeout", node: "node-1" },
+    { at_ms: REPAIR_MS, do: "restart", node: "node-3" },
+    { at_ms: REPAIR_MS, do: "heal" },
+  ];
+  const steps = [...writes, ...faults].toSorted((one, other) => one.at_ms - other.at_ms);
+  return { version: 1, name: "A new leader repairs two logs", nodes: 5, seed: 1, config: { pre_vote: false, check_quorum: false }, until_ms: 2_500, steps };
 }
 
 /** Shows several candidates that ask for votes at the same time. */
