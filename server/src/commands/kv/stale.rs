@@ -185,7 +185,7 @@ mod tests {
         let names =
             |status: Option<&NodeStatus>, text: &str| warning(status).is_some_and(|it| it.contains(text));
         assert!(names(Some(&alone(5, 9)), "entries 6 to 9"));
-        assert!(names(Some(&alone(5, 5)), "no leader"));
+        assert!(names(Some(&alone(5, 5)), "does not know a leader"));
         let lost = NodeStatus { forgetful: true, ..alone(5, 5) };
         assert!(names(Some(&lost), "lost its disk"));
         assert!(!names(Some(&NodeStatus { joining: true, ..lost }), "lost its disk"));
