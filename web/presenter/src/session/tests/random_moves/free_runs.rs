@@ -137,7 +137,10 @@ fn the_lines_are_true_with_batches_pre_votes_check_quorum_and_leases() {
         for _ in 0..2_000 {
             let before = run.world().clone();
             let mut events = Vec::new();
-            if rng.chance(0.06) || !run.step(&mut events) {
+            // A command first finishes the events of this microsecond, so it would mix its effects with a delivery's.
+            let is_event_due = run.next_at() == Some(run.now());
+            let acts = rng.chance(0.06) && !is_event_due;
+            if acts || !run.step(&mut events) {
                 run.command(random_command(&before, &mut rng), &mut events).expect("it is possible");
             }
             for event in &events {
