@@ -32,7 +32,8 @@ fn no_command_passes_off_the_state_of_a_removed_or_leaderless_node_as_current() 
     test.until("node-2", "the loss of the leader", |status| status.leader.is_none());
     for read in STALE_READS {
         let output = test.run(read);
-        assert!(stdout(&output).contains("Rome") && stderr(&output).contains("no leader"), "{output:?}");
+        assert!(stdout(&output).contains("Rome"), "{output:?}");
+        assert!(stderr(&output).contains("does not know a leader"), "{output:?}");
     }
     assert!(stderr(&test.run(&["members"])).contains("may be old"));
 
