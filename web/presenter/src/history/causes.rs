@@ -47,6 +47,8 @@ pub enum RootCause {
     Client,
     /// A user or a step of the scenario did it.
     Person,
+    /// Real nodes report what happens, but not what caused it.
+    Unreported,
     /// The chain does not contain the next cause: it is no longer remembered, or the chain has its maximum length.
     Forgotten,
 }
@@ -89,6 +91,9 @@ pub fn chain<'a>(past: Past<'a>, event: &'a Event) -> Chain<'a> {
         (EventKind::Invoke { .. } | EventKind::Return { .. }, None) => RootCause::Client,
         (EventKind::Send { from: Endpoint::Client(_), .. }, None) => RootCause::Client,
         (kind, None) if is_user_action(kind) => RootCause::Person,
+        (EventKind::Fact(Fact::ElectionTimedOut { .. }), None) => RootCause::Timer,
+        (_, None) if past.is_recording => RootCause::Unreported,
+        // The simulator names every cause except a timer.
         (_, None) => RootCause::Timer,
     };
     Chain { events, root }

@@ -17,6 +17,8 @@ pub struct Past<'a> {
     pub important: &'a ImportantEvents,
     /// The writes of the whole branch.
     pub writes: &'a WriteHistory,
+    /// Whether the events were read from reports. Most of those name no cause.
+    pub is_recording: bool,
 }
 
 impl<'a> Past<'a> {

@@ -61,7 +61,7 @@ impl TestRun {
     }
 
     pub(crate) fn past(&self) -> Past<'_> {
-        Past { events: &self.events, important: &self.important, writes: &self.writes }
+        Past { events: &self.events, important: &self.important, writes: &self.writes, is_recording: false }
     }
 
     pub(crate) fn analysis(&self) -> Analysis<'_> {

@@ -128,7 +128,7 @@ fn sentence(event: &Event) -> Sentence {
                 term = seen.hard_state.current_term,
                 index = seen.last_log().index
             ),
-            t!("it reports its state at first, and after a gap"),
+            t!("its reports begin or resume here"),
         ),
         EventKind::Wipe => plain(tr!("{node} loses its disk")),
         EventKind::Pause => plain(tr!("{node} pauses, and loses nothing")),

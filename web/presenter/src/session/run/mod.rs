@@ -213,6 +213,7 @@ impl ActiveRun {
             events: self.history.past(),
             important: self.history.important(),
             writes: &self.history.summary().writes,
+            is_recording: self.is_recording(),
         }
     }
 

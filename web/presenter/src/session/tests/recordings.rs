@@ -1,8 +1,10 @@
 //! Tests that recordings and traces are opened.
 
+use mini_raft_core::sim::EventKind;
 use mini_raft_course::parts::Parts;
 
 use super::*;
+use crate::history::causes::{RootCause, chain};
 use crate::msg::{ClusterMsg, FileFormat, LibraryMsg, Msg, PlaybackMsg, ShareMsg};
 use crate::panels::inspector::view::inspector_view;
 use crate::text;
@@ -92,4 +94,16 @@ fn a_leader_from_before_the_first_report_is_explained_as_such() {
     session.update(SelectionMsg::Select(Selection::Node(1)));
     let view = format!("{:?}", inspector_view(&session, Parts::ALL));
     assert!(view.contains("It won the election of term 1 before the page connected"), "{view}");
+}
+
+#[test]
+fn no_timer_is_blamed_for_an_event_whose_cause_was_not_reported() {
+    let mut session = open(recording());
+    session.update(PlaybackMsg::Seek { at_us: 800_000 });
+    let past = session.past();
+    let report = past.events.iter().find(|event| matches!(event.kind, EventKind::Sight { .. }));
+    let decision = past.events.iter().find(|event| matches!(event.kind, EventKind::Fact(_)));
+    for event in [report, decision] {
+        assert_eq!(chain(past, event.expect("the recording has it")).root, RootCause::Unreported);
+    }
 }
