@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
-import { frame, isInSight, log } from "./page-actions.mjs";
+import { frame, goTo, isInSight, log, pause, switchView, useTool } from "./page-actions.mjs";
 
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
 const PHONE = { viewport: { width: 360, height: 640 }, hasTouch: true };
@@ -118,4 +118,58 @@ pageTest("Long labels do not push the first entry under the names", { ...LAPTOP,
     const strip = document.querySelector(".simple-scroll");
     return strip.scrollWidth <= strip.clientWidth + 1;
   });
+});
+
+const LONG_VALUE = "Baker Street, London, flat 12";
+
+/** Opens a run of nine servers, of which four have crashed at different lengths. Entry 31 is a conditional write. */
+async function openUnevenLogs(page) {
+  const write = (number) => ({ at_ms: 200 + 50 * number, do: "set", client: "c", key: "home", value: LONG_VALUE });
+  const crash = (number) => ({ at_ms: 75 + 300 * number, do: "crash", node: `node-${9 - number}` });
+  const steps = [
+    { at_ms: 10, do: "timeout", node: "node-0" },
+    ...Array.from({ length: 29 }, (_, number) => write(number)),
+    ...[1, 2, 3, 4].map(crash),
+    { at_ms: 1700, do: "cas", client: "c", key: "home", expected: LONG_VALUE, value: "Oslo" },
+    ...[32, 33, 34, 35, 36, 37].map(write),
+  ].sort((one, other) => one.at_ms - other.at_ms);
+  const buffer = Buffer.from(JSON.stringify({ version: 1, name: "Uneven logs", nodes: 9, seed: 1, until_ms: 3000, steps }));
+  await useTool(page, "Library, script and files");
+  await page.locator("#scenarios input[type=file]").setInputFiles({ name: "uneven.json", mimeType: "application/json", buffer });
+  await page.locator('[data-node="node-8"]').waitFor();
+  await pause(page);
+  await goTo(page, 2500);
+}
+
+pageTest("A selected write shows all of its condition, and the logs do not scroll for it", LAPTOP, async ({ page }) => {
+  await openUnevenLogs(page);
+  await switchView(page, "Play");
+  await page.locator('[data-log="node-0:31"]').click();
+  const entry = unfolded(page, "node-0:31");
+  await entry.filter({ hasText: `if it is ${LONG_VALUE}` }).waitFor();
+  await frame(page);
+  const overflows = (part) => part.scrollWidth > part.clientWidth + 1 || part.scrollHeight > part.clientHeight + 3;
+  assert.equal(await entry.locator(".lower-line").evaluate(overflows), false);
+  assert.equal(await entry.evaluate(overflows), false);
+  assert.ok(!(await cutOff(page)).includes("scrolls"));
+});
+
+pageTest("A log that has scrolled out of sight leaves dots beside its name", LAPTOP, async ({ page }) => {
+  await openUnevenLogs(page);
+  await switchView(page, "Play");
+  await page.setViewportSize({ width: 320, height: 640 });
+  await page.locator('[data-log="node-0:31"]').click();
+  await unfolded(page, "node-0:31").waitFor();
+  await frame(page);
+  const row = page.locator(".simple-row").last();
+  await row.evaluate((row) => scrollBy(0, row.getBoundingClientRect().top - innerHeight / 2));
+  const name = await row.locator(".simple-name").boundingBox();
+  const fold = await row.locator(".fold").boundingBox();
+  assert.ok(fold.x + fold.width < name.x + name.width, "the only fold of node-8 is out of sight");
+
+  const clip = { ...name, x: name.x + name.width, width: 60 };
+  const withDots = await page.screenshot({ clip });
+  await row.locator(".simple-earlier").evaluate((dots) => dots.remove());
+  const withoutDots = await page.screenshot({ clip });
+  assert.ok(!withDots.equals(withoutDots));
 });

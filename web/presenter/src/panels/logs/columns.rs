@@ -7,6 +7,8 @@ use crate::text::short_index;
 const FOLD_EM_MIN: f64 = 3.1;
 /// An entry for whose content there is no room.
 const TERM_ONLY_EM: f64 = 2.3;
+/// An entry that has given up width, so that more of the logs is in sight.
+const NARROWED_EM: f64 = 5.5;
 /// What ≠ adds to a heading.
 const SIGN_EM: f64 = 1.0;
 const HEADING_GAP_EM: f64 = 0.3;
@@ -21,6 +23,8 @@ pub struct Column {
     /// Whether its heading says that the logs differ.
     pub differs: bool,
     pub width_em: f64,
+    /// Whether it is narrower than the words of its entries.
+    pub is_narrowed: bool,
 }
 
 impl Column {
@@ -28,9 +32,13 @@ impl Column {
         Column { first: index, last: index, width_em, ..Column::default() }
     }
 
+    pub(super) fn of_stretch(stretch: &Stretch) -> Column {
+        Column::fold(stretch.first, stretch.last, stretch.differs)
+    }
+
     fn fold(first: u64, last: u64, differs: bool) -> Column {
         let width_em = if first == last { TERM_ONLY_EM } else { FOLD_EM_MIN };
-        Column { first, last, is_fold: true, differs, width_em }.with_room_for_heading()
+        Column { first, last, is_fold: true, differs, width_em, is_narrowed: false }.with_room_for_heading()
     }
 
     fn with_room_for_heading(self) -> Column {
@@ -78,8 +86,7 @@ pub(super) fn choose_columns(
     room_em: f64,
     entry_em: &mut dyn FnMut(u64) -> Option<f64>,
 ) -> Vec<Column> {
-    let mut columns: Vec<Column> =
-        stretches.iter().map(|stretch| Column::fold(stretch.first, stretch.last, stretch.differs)).collect();
+    let mut columns: Vec<Column> = stretches.iter().map(Column::of_stretch).collect();
     let held_up_to = hold(&mut columns, &priorities.held, entry_em);
     for &index in &priorities.boundaries {
         split_before(&mut columns, index);
@@ -111,6 +118,15 @@ pub(super) fn choose_columns(
     columns
 }
 
+/// Makes the column with this index narrower than its words, unless they are short.
+pub(super) fn narrow(columns: &mut [Column], index: u64) {
+    let Some(column) = columns.iter_mut().find(|column| column.contains(index)) else { return };
+    let narrowed = Column { width_em: NARROWED_EM, is_narrowed: true, ..*column }.with_room_for_heading();
+    if narrowed.width_em < column.width_em {
+        *column = narrowed;
+    }
+}
+
 pub(super) fn total_em(columns: &[Column]) -> f64 {
     columns.iter().map(|column| column.width_em).sum()
 }
@@ -128,7 +144,8 @@ fn hold(columns: &mut Vec<Column>, held: &[Column], entry_em: &mut dyn FnMut(u64
             unfold(columns, old.first, entry_em(old.first));
         }
         if let Some(same) = columns.iter_mut().find(|new| new.first == old.first && new.last == old.last) {
-            same.width_em = same.width_em.max(old.width_em);
+            same.width_em = if old.is_narrowed { old.width_em } else { same.width_em.max(old.width_em) };
+            same.is_narrowed = old.is_narrowed;
         }
     }
     held.last().map_or(0, |column| column.last)

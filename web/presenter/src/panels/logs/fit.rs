@@ -27,11 +27,11 @@ const MARK_EM: f64 = 7.5;
 const MARK_FONT_EM: f64 = 0.68;
 /// The room after logs that have no such mark.
 const NO_MARK_EM: f64 = 1.0;
-/// The style sheets shorten longer labels. An entry with two lines has a limit for each.
+/// The style sheets shorten longer labels. An entry with two lines has a limit for each, and wraps them
+/// while it is selected.
 const LABEL_EM_MAX: f64 = 12.5;
 const SELECTED_LABEL_EM_MAX: f64 = 18.0;
 const LINE_EM_MAX: f64 = 9.0;
-const SELECTED_LINE_EM_MAX: f64 = 14.0;
 /// The margin, the border and the padding of an entry in folded logs.
 const FRAME_EM: f64 = 0.9;
 /// The estimate is too small for = and for digits in a wide font.
@@ -77,13 +77,14 @@ impl Fit {
 
     /// Returns the widths of all columns of the grid, as CSS.
     pub fn widths(&self) -> Vec<String> {
-        let entries = self.columns.iter().map(|column| column.width_em);
-        self.leading_em.into_iter().chain(entries).map(|width| self.track(width)).collect()
+        let leading = self.leading_em.map(|width_em| Column { width_em, ..Column::default() });
+        leading.iter().chain(&self.columns).map(|column| self.track(column)).collect()
     }
 
     /// A reader may have chosen a wider font or spacing. A folded column then grows, rather than cut its words.
-    fn track(&self, width_em: f64) -> String {
-        if self.is_folded {
+    fn track(&self, column: &Column) -> String {
+        let width_em = column.width_em;
+        if self.is_folded && !column.is_narrowed {
             format!("minmax({width_em:.2}em, min-content)")
         } else {
             format!("{width_em:.2}em")
@@ -180,9 +181,10 @@ impl FoldedRoom {
         for row in view.rows.iter().filter(|row| row.snapshot > 0) {
             let words = row.snapshot_words();
             let (upper, lower) = two_lines(&words);
-            let covered = stretches.iter().filter(|stretch| stretch.last <= row.snapshot).count();
+            let covered = stretches.iter().filter(|stretch| stretch.last <= row.snapshot);
+            let covered_em: f64 = covered.map(|stretch| Column::of_stretch(stretch).width_em).sum();
             let needed = FRAME_EM + text_width(upper).max(text_width(lower));
-            snapshot = snapshot.max(needed - covered as f64 * TERM_EM);
+            snapshot = snapshot.max(needed - covered_em);
         }
         let names = names_width(view);
         let votes = total_width_em(&view.beside) * VOTE_FONT_EM.max(TERM_PX_MIN / font_px);
@@ -208,8 +210,7 @@ pub(super) fn two_line_width(view: &LogView, index: u64) -> Option<f64> {
         compared_at(view, index).map(|entry| 2.0 * SIGN_EM + term_width(entry) + regular_width(&entry.label));
     let empty = (index > view.last).then_some(TERM_EM);
     let widest = own.chain(below).chain(empty).reduce(f64::max)?;
-    let limit = if is_selected(view, index) { SELECTED_LINE_EM_MAX } else { LINE_EM_MAX };
-    Some(FRAME_EM + widest.min(limit))
+    Some(FRAME_EM + widest.min(LINE_EM_MAX))
 }
 
 fn value_width(line: &str) -> f64 {

@@ -4,7 +4,7 @@ use mini_raft_core::counterexample::{Aim, stored};
 use mini_raft_core::raft::{Entry, Index, Log, Payload, Rule, Term};
 use mini_raft_core::scenario::{Scenario, library};
 use mini_raft_course::parts::{Part, Parts};
-use mini_raft_sim::servers::log_of;
+use mini_raft_sim::servers::{is_committed, log_of};
 use serde_json::{Value, json};
 
 use super::cell::cell_views;
@@ -58,8 +58,11 @@ fn assert_true(session: &PageSession, view: &LogView) -> usize {
     assert!(logs.iter().all(|log| log.last().index.0 <= view.built.1), "{place}");
 
     for &column in &view.fit.columns {
-        let at_first = comparisons(&logs, column.first);
-        assert!((column.first..=column.last).all(|index| comparisons(&logs, index) == at_first), "{place}");
+        let at_first = comparisons(session, &logs, column.first);
+        assert!(
+            (column.first..=column.last).all(|index| comparisons(session, &logs, index) == at_first),
+            "{place}"
+        );
         assert_eq!(column.differs, view.fit.is_folded && at_first.contains(&Some(false)), "{place}");
         for (node, machine) in session.world().machines().iter().enumerate() {
             let terms =
@@ -90,10 +93,17 @@ fn assert_true(session: &PageSession, view: &LogView) -> usize {
     view.fit.columns.iter().filter(|column| column.differs && column.count() > 1).count()
 }
 
-/// For each pair of logs that both have an entry at this index, whether it is the same one.
-fn comparisons(logs: &[&Log], index: u64) -> Vec<Option<bool>> {
-    let entries = || logs.iter().map(move |log| log.get(Index(index)));
-    entries().flat_map(|one| entries().map(move |other| Some(one? == other?))).collect()
+/// For each pair of logs, whether the entry of the first is the one that the second has, or had before its snapshot.
+fn comparisons(session: &PageSession, logs: &[&Log], index: u64) -> Vec<Option<bool>> {
+    let index = Index(index);
+    let compare = |one: &Log, other: &Log| {
+        let entry = one.get(index)?;
+        if index < other.first_index() && !session.analysis().is_broken() {
+            return Some(is_committed(session.world(), entry.id()));
+        }
+        Some(entry == other.get(index)?)
+    };
+    logs.iter().flat_map(|one| logs.iter().map(|other| compare(one, other))).collect()
 }
 
 #[test]
@@ -150,7 +160,7 @@ fn log_with(entries: impl IntoIterator<Item = (u64, u8)>) -> Log {
 }
 
 fn ends(logs: &[&Log], search: Search) -> Vec<(u64, bool)> {
-    stretches_of(logs, search).iter().map(|stretch| (stretch.last, stretch.differs)).collect()
+    stretches_of(logs, search, &|_| None).iter().map(|stretch| (stretch.last, stretch.differs)).collect()
 }
 
 #[test]
@@ -206,6 +216,72 @@ fn writes_until(at_ms: u64) -> PageSession {
     let mut session = playing(&Scenario::from_json(&file.to_string()).expect("it is valid"), 1.0);
     session.update(PlaybackMsg::RunTo { at_us: at_ms * 1_000 });
     session
+}
+
+/// node-0 leads, and is cut off after four writes. It gets two more, and the new leader node-1 then gets twenty.
+fn two_leaders_until(at_ms: u64, snapshot_every: u64) -> PageSession {
+    let write = |at_ms: u64, to: &str| {
+        let value = format!("Baker Street, flat {at_ms}");
+        json!({"at_ms": at_ms, "do": "set", "client": format!("c{at_ms}"), "key": "name", "value": value, "to": to})
+    };
+    let mut steps = vec![json!({"at_ms": 10, "do": "timeout", "node": "node-0"})];
+    steps.extend([200, 250, 300, 350].map(|at_ms| write(at_ms, "node-0")));
+    let groups = json!([["node-0"], ["node-1", "node-2", "node-3", "node-4"]]);
+    steps.push(json!({"at_ms": 500, "do": "partition", "groups": groups}));
+    steps.extend([510, 520].map(|at_ms| write(at_ms, "node-0")));
+    steps.push(json!({"at_ms": 530, "do": "timeout", "node": "node-1"}));
+    steps.extend((0..20).map(|number| write(700 + 50 * number, "node-1")));
+    steps.push(json!({"at_ms": 2_000, "do": "heal"}));
+    let config = json!({"pre_vote": false, "check_quorum": false, "snapshot_every": snapshot_every});
+    let file = json!({"version": 1, "name": "two leaders", "nodes": 5, "seed": 1, "config": config, "until_ms": 3_000, "steps": steps});
+    let mut session = playing(&Scenario::from_json(&file.to_string()).expect("it is valid"), 1.0);
+    session.update(PlaybackMsg::RunTo { at_us: at_ms * 1_000 });
+    session
+}
+
+fn differing_indexes(view: &LogView) -> Vec<u64> {
+    let differing = view.fit.columns.iter().filter(|column| column.differs);
+    differing.flat_map(|column| column.first..=column.last).collect()
+}
+
+#[test]
+fn a_conflict_stays_marked_when_the_right_entries_are_in_a_snapshot() {
+    let session = two_leaders_until(1_900, 10);
+    let view = picture(&session, LAPTOP_PX);
+    assert!(view.rows[1..].iter().all(|row| row.snapshot > 7), "only node-0 still has these indexes");
+    assert_eq!(differing_indexes(&view), [6, 7]);
+    assert_true(&session, &view);
+}
+
+#[test]
+fn removed_entries_stay_in_their_columns() {
+    let mut session = two_leaders_until(1_900, 0);
+    let before = picture(&session, 1.5 * LAPTOP_PX);
+    assert_eq!(differing_indexes(&before), [6, 7]);
+    let removal = (2_000..2_500).find_map(|at_ms| {
+        session.update(PlaybackMsg::RunTo { at_us: at_ms * 1_000 });
+        let view = picture(&session, 1.5 * LAPTOP_PX);
+        view.notes[0].below.iter().any(|other| other.entry.mark == Mark::Removed).then_some(view)
+    });
+    let removal = removal.expect("node-0 removes its entries");
+    let up_to_conflict = |view: &LogView| -> Vec<(u64, f64)> {
+        let columns = view.fit.columns.iter().filter(|column| column.first <= 7);
+        columns.map(|column| (column.last, column.width_em)).collect()
+    };
+    assert_eq!(up_to_conflict(&removal), up_to_conflict(&before));
+}
+
+#[test]
+fn a_selected_entry_gives_up_width_before_the_logs_scroll() {
+    let session = two_leaders_until(1_900, 0);
+    let mut focus = Focus::default();
+    focus.choose(&picture(&session, PHONE_PX), (1, 15));
+    let view = focused(&session, PHONE_PX, focus.clone());
+    let column = view.fit.column_at(15).expect("it has a column");
+    assert!(column.is_narrowed && !view.fit.scrolls, "{:?}", view.fit);
+
+    focus.held = view.fit.columns.clone();
+    assert_eq!(focused(&session, PHONE_PX, focus).fit, view.fit, "the pointer changes nothing");
 }
 
 #[test]

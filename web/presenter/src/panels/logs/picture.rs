@@ -7,10 +7,11 @@ use mini_raft_course::parts::{Part, Parts};
 use mini_raft_course::reason::Reason;
 use mini_raft_sim::servers::log_of;
 
-use super::columns::{Priorities, choose_columns};
+use super::columns::{Priorities, choose_columns, narrow, total_em};
 use super::fit::{FoldedRoom, fit, two_line_width};
 use super::focus::Focus;
 use super::message_marks::MessageMarks;
+use super::notes::LogNote;
 use super::stretches::Stretch;
 use super::view::{LogView, labelled_log_view};
 use crate::analysis::data::{has_only_term, op_of};
@@ -153,6 +154,10 @@ fn fold(
     {
         priorities.required.push(index);
         columns = choose_columns(&stretches, &priorities, room.columns_em, &mut entry_em);
+        // The selected entry can wrap its words, and the folds cannot shrink.
+        if total_em(&columns) > room.columns_em {
+            narrow(&mut columns, index);
+        }
     }
 
     for column in &columns {
@@ -182,14 +187,25 @@ fn priorities(view: &LogView, session: &PageSession, stretches: &[Stretch], focu
     if let Some(conflict) = stretches.iter().find(|stretch| stretch.differs) {
         wanted.push((conflict.first..=conflict.last).take(CONFLICT_ENTRIES).collect());
     }
-    for is_removed in [true, false] {
-        for note in &view.notes {
-            let below = note.below.iter().filter(|other| (other.entry.mark == Mark::Removed) == is_removed);
-            wanted.push(below.map(|other| *other.indexes.end()).take(CONFLICT_ENTRIES).collect());
+    wanted.extend(view.notes.iter().map(removed_indexes));
+    for note in &view.notes {
+        // The entry that matched stands before the removed ones. Unfolding it would shift them during the removal.
+        if removed_indexes(note).is_empty() || !session.is_free_run() {
+            wanted.push(compared_indexes(note));
         }
     }
     wanted.push((view.built.0..=view.last).rev().collect());
     Priorities { held: focus.held.clone(), boundaries: view.message.boundaries(), required, wanted }
+}
+
+fn removed_indexes(note: &LogNote) -> Vec<u64> {
+    let removed = note.below.iter().filter(|other| other.entry.mark == Mark::Removed);
+    removed.map(|other| *other.indexes.end()).take(CONFLICT_ENTRIES).collect()
+}
+
+fn compared_indexes(note: &LogNote) -> Vec<u64> {
+    let compared = note.below.iter().filter(|other| other.entry.mark != Mark::Removed);
+    compared.map(|other| *other.indexes.end()).take(CONFLICT_ENTRIES).collect()
 }
 
 /// Returns the indexes that the selected message, a finding or a card is about.

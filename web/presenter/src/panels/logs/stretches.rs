@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::{Index, Log, Payload};
+use mini_raft_core::raft::{Index, Log, Payload, Term};
 use mini_raft_core::time::Micros;
 use mini_raft_sim::servers::log_of;
 
@@ -13,7 +13,7 @@ use crate::session::PageSession;
 pub struct Stretch {
     pub first: u64,
     pub last: u64,
-    /// Whether two logs are known to have different entries there.
+    /// Whether two logs are known to have different entries there. An entry that is now in a snapshot counts too.
     pub differs: bool,
 }
 
@@ -22,6 +22,7 @@ pub struct LogsVersion {
     run: u64,
     /// The moment that is shown of a message log, whose world has no entries.
     moment: Option<Micros>,
+    is_broken: bool,
     logs: Vec<Log>,
 }
 
@@ -30,6 +31,7 @@ impl LogsVersion {
         LogsVersion {
             run: session.run().id(),
             moment: session.message_log().map(|_| session.run().now()),
+            is_broken: session.analysis().is_broken(),
             logs: session.world().machines().iter().map(log_of).cloned().collect(),
         }
     }
@@ -42,6 +44,7 @@ impl PartialEq for LogsVersion {
         let ends = |log: &Log| (log.snapshot_id(), log.get(log.last().index).map(std::ptr::from_ref));
         self.run == other.run
             && self.moment == other.moment
+            && self.is_broken == other.is_broken
             && self.logs.iter().map(ends).eq(other.logs.iter().map(ends))
     }
 }
@@ -49,10 +52,7 @@ impl PartialEq for LogsVersion {
 /// Returns the stretches from the first entry of any log to the last.
 pub fn stretches(session: &PageSession) -> Vec<Stretch> {
     let Some(log) = session.message_log() else {
-        let logs: Vec<&Log> = session.world().machines().iter().map(log_of).collect();
-        let search =
-            if session.analysis().breaks_log_matching() { Search::EachIndex } else { Search::Binary };
-        return stretches_of(&logs, search);
+        return stretches_of_world(session);
     };
     // The audit keeps a single tree of entries, whatever the program has sent. So the logs that it shows obey Log
     // Matching, and what is unknown of a log is a prefix.
@@ -65,6 +65,18 @@ pub fn stretches(session: &PageSession) -> Vec<Stretch> {
         terms.map(|term| Some(Content { term: term?, payload: None })).collect()
     };
     divide(&bounds, &entries_at, Search::Binary)
+}
+
+fn stretches_of_world(session: &PageSession) -> Vec<Stretch> {
+    let world = session.world();
+    let analysis = session.analysis();
+    let logs: Vec<&Log> = world.machines().iter().map(log_of).collect();
+    let search = if analysis.breaks_log_matching() { Search::EachIndex } else { Search::Binary };
+    // A snapshot stands for the committed entries, unless a guarantee is broken. A recording may lack some of them.
+    if analysis.is_broken() || world.record().is_some() {
+        return stretches_of(&logs, search, &|_| None);
+    }
+    stretches_of(&logs, search, &|index| world.committed_term_at(index))
 }
 
 /// How the end of a stretch is found.
@@ -86,13 +98,26 @@ struct Content<'a> {
 /// What each log has at one index. A missing or unknown entry is `None`, and is neither equal nor different.
 type Entries<'a> = Vec<Option<Content<'a>>>;
 
-pub(super) fn stretches_of(logs: &[&Log], search: Search) -> Vec<Stretch> {
+/// Returns the term of the entry that a snapshot has replaced, if that is known.
+type TermInSnapshot<'a> = &'a dyn Fn(Index) -> Option<Term>;
+
+pub(super) fn stretches_of(logs: &[&Log], search: Search, term_in_snapshot: TermInSnapshot) -> Vec<Stretch> {
     let bounds = logs.iter().flat_map(|log| [log.first_index().0, log.last().index.0 + 1]).collect();
-    divide(&bounds, &|index| logs.iter().map(|log| content(log, index, search)).collect(), search)
+    let entries_at =
+        |index| logs.iter().map(|log| content(log, Index(index), search, term_in_snapshot)).collect();
+    divide(&bounds, &entries_at, search)
 }
 
-fn content(log: &Log, index: u64, search: Search) -> Option<Content<'_>> {
-    let entry = log.get(Index(index))?;
+fn content<'a>(
+    log: &'a Log,
+    index: Index,
+    search: Search,
+    term_in_snapshot: TermInSnapshot,
+) -> Option<Content<'a>> {
+    if index < log.first_index() {
+        return term_in_snapshot(index).map(|term| Content { term: term.0, payload: None });
+    }
+    let entry = log.get(index)?;
     Some(Content { term: entry.term.0, payload: (search == Search::EachIndex).then_some(&entry.payload) })
 }
 
