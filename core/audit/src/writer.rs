@@ -207,22 +207,22 @@ fn term(payload: &NetworkPayload) -> Option<u64> {
 fn answers(answer: &NetworkPayload, request: &NetworkPayload) -> bool {
     match (answer, request) {
         (NetworkPayload::Peer(answer), NetworkPayload::Peer(request)) if answer.to == request.from => {
+            // The refusal of an old term's request has round 0. In older recordings, it has the request's round.
+            let is_stale = request.term < answer.term;
+            let fits_round = |answered: u64, asked: u64| answered == asked || (is_stale && answered == 0);
             match (&answer.body, &request.body) {
                 (Body::RequestVoteReply(answer), Body::RequestVote(request))
                 | (Body::PreVoteReply(answer), Body::PreVote(request)) => {
                     answer.campaign_term == request.campaign_term
                 }
-                (Body::AppendEntriesReply(answer), Body::AppendEntries(request)) => {
-                    answer.round == request.round
-                        && match answer.outcome {
-                            AppendOutcome::Success { .. } => true,
-                            AppendOutcome::Failure { prev_log_index, .. } => {
-                                prev_log_index == request.prev_log.index
-                            }
-                        }
-                }
+                (Body::AppendEntriesReply(answer), Body::AppendEntries(request)) => match answer.outcome {
+                    AppendOutcome::Success { .. } => answer.round == request.round,
+                    AppendOutcome::Failure { prev_log_index, .. } => {
+                        fits_round(answer.round, request.round) && prev_log_index == request.prev_log.index
+                    }
+                },
                 (Body::InstallSnapshotReply(answer), Body::InstallSnapshot(request)) => {
-                    answer.round == request.round
+                    fits_round(answer.round, request.round)
                 }
                 (Body::ReadIndexReply(answer), Body::ReadIndex(request)) => answer.read == request.read,
                 _ => false,

@@ -161,6 +161,9 @@ impl<R: Rules> Node<R> {
     }
 
     /// Refuses a request of an old term, so that its sender learns the current one (§5.1).
+    ///
+    /// The refusal has round 0, which confirms nothing. Its receiver may lead the current term by now, and counts its
+    /// rounds from the start in each term. It would take the request's round for an answer to a message of this term.
     pub(crate) fn answer_stale(&mut self, from: NodeId, body: &Body, out: &mut Output) {
         if !self.rules.keeps(Rule::StaleLeaderAnswered) {
             return;
@@ -168,10 +171,10 @@ impl<R: Rules> Node<R> {
         match body {
             Body::AppendEntries(request) => {
                 let outcome = self.failure(request.prev_log.index);
-                self.answer(from, self.append_reply(request.round, outcome), out);
+                self.answer(from, self.append_reply(0, outcome), out);
             }
-            Body::InstallSnapshot(request) => {
-                self.answer(from, self.install_reply(request.round, Index::ZERO, 0), out);
+            Body::InstallSnapshot(_) => {
+                self.answer(from, self.install_reply(0, Index::ZERO, 0), out);
             }
             _ => {}
         }

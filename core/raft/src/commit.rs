@@ -35,6 +35,7 @@ impl<R: Rules> Node<R> {
             self.set_commit_index(to);
             self.forget_incoming();
             self.note(out, || Fact::CommitLearnt { from, to, leader_commit, verified });
+            self.check_admission(out);
         }
     }
 
@@ -67,10 +68,14 @@ impl<R: Rules> Node<R> {
     ///
     /// A server forgets its commit index at a restart. This is for a driver that stored it, and cannot wait for a
     /// leader. `index` must be an earlier [`commit_index`](Self::commit_index) of this server, and the entries up to it
-    /// must have been on stable storage.
+    /// must have been on stable storage. If they admit this server after the loss of its disk, `out` also gets a write.
     pub fn restore_commit_index(&mut self, index: Index, out: &mut Output) {
         self.set_commit_index(index.min(self.log.last().index).max(self.commit_index));
         self.apply_committed(out);
+        if !self.halted {
+            self.check_admission(out);
+            self.flush(out);
+        }
     }
 
     /// Returns the last entry that a majority has on disk, if this server leads and has not committed it yet.

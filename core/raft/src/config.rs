@@ -32,6 +32,15 @@ pub struct Config {
     /// The incarnation of this server, if it lost its stable storage and the cluster is not new. The server may have
     /// voted and acknowledged entries that it no longer knows. The incarnation distinguishes this loss from every other
     /// one of this server. See [`HardState::forgetful`](super::HardState::forgetful).
+    ///
+    /// **An incarnation belongs to one disk.** Choose a new one for each empty disk, and store it only there. If another
+    /// disk starts with it, an earlier admission can give that disk a vote, and a committed entry can be lost.
+    ///
+    /// It must be set until the server's first write is on stable storage. If it stays set, it is ignored once this
+    /// incarnation has been admitted. But clear it if you later remove the server: the cluster then forgets the admission.
+    ///
+    /// Once the replacement is admitted, never use the lost disk again. Until then, that disk may come back: start it
+    /// without this setting, and never use the replacement again.
     pub lost_disk: Option<Incarnation>,
     /// The minimum election timeout. A server also withholds its vote for this long after it heard from a leader, and a
     /// leader must hear from a majority within this time (CheckQuorum).
@@ -68,13 +77,19 @@ pub struct Config {
     /// after a restart. No message proves that, and if it is wrong, a read may return an overwritten value. So stop all
     /// nodes before you start one with another value of this, of `check_quorum` or of `election_timeout_min`.
     pub lease_reads: Option<ClockDrift>,
-    /// The seed for random numbers such as election timeouts. A driver uses a different seed for each start of each
-    /// node.
+    /// The seed for random numbers such as election timeouts. The default differs between nodes, but **a driver must
+    /// choose a new seed for each restart**. The ids of a follower's reads come from it. With the same ids, a late reply
+    /// from before the restart can make [`Input::ReadHere`](super::Input::ReadHere) return an overwritten value.
     pub seed: u64,
     /// Whether the node records [`Output::facts`](super::Output::facts). Turn this off if nothing reads them, to save
     /// their cost.
     pub facts: bool,
 }
+
+/// The error of [`Config::validate`]. Its text names the setting, and says what it must be.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct BadConfig(&'static str);
 
 impl Config {
     /// Returns the settings of node `id`, with the defaults of a scenario: timeouts 150–300 ms, heartbeats every 50 ms.
@@ -95,9 +110,37 @@ impl Config {
             max_uncommitted_bytes: 64 << 20,
             snapshot_chunk_bytes: 256 << 10,
             lease_reads: None,
-            seed: 0,
+            seed: u64::from(id.0),
             facts: true,
         }
+    }
+
+    /// Checks that a cluster can work with these settings. [`Node::new`](super::Node::new) does not call this, because
+    /// a simulator may want to show what bad settings do.
+    ///
+    /// # Errors
+    /// For the first setting that is out of range, or contradicts another.
+    pub fn validate(&self) -> Result<(), BadConfig> {
+        let problem = if self.heartbeat_interval == Micros::ZERO {
+            "heartbeat_interval must be above 0"
+        } else if self.heartbeat_interval >= self.election_timeout_min {
+            "heartbeat_interval must be below election_timeout_min, or followers time out between heartbeats"
+        } else if self.election_timeout_min >= self.election_timeout_max {
+            "election_timeout_min must be below election_timeout_max, or split votes can repeat for ever"
+        } else if self.max_entries_per_append == 0 {
+            "max_entries_per_append must be at least 1"
+        } else if self.max_uncommitted_bytes == 0 {
+            "max_uncommitted_bytes must be at least 1, or a leader refuses every proposal"
+        } else if self.snapshot_chunk_bytes == 0 {
+            "snapshot_chunk_bytes must be at least 1"
+        } else if self.lease_reads.is_some() && !self.check_quorum {
+            "lease_reads needs check_quorum, which makes voters respect a lease"
+        } else if self.lease_reads.is_some_and(|drift| drift.percent >= 100) {
+            "lease_reads must have a drift below 100 percent"
+        } else {
+            return Ok(());
+        };
+        Err(BadConfig(problem))
     }
 
     pub(crate) fn pipelines(&self) -> bool {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::configuration::Configuration;
 use super::entry::{Entry, Payload};
-use super::ids::Index;
+use super::ids::{Incarnation, Index, NodeId};
 
 /// A configuration, and the index of its entry or of the snapshot that holds it.
 type ConfigurationAt = (Index, Arc<Configuration>);
@@ -38,6 +38,13 @@ impl Configurations {
         let (_, later) = self.split_after(index);
         let later = later.iter().map(|(_, configuration)| configuration);
         std::iter::once(self.at(index)).chain(later).map(Arc::as_ref)
+    }
+
+    /// The index of the first configuration that admits this incarnation of a server.
+    pub(crate) fn admission_of(&self, id: NodeId, incarnation: Incarnation) -> Option<Index> {
+        let mut all = std::iter::once(&self.base).chain(&self.entries);
+        let (index, _) = all.find(|(_, configuration)| configuration.admits(id, incarnation))?;
+        Some(*index)
     }
 
     /// The configurations up to `index`, and those after it.

@@ -194,8 +194,7 @@ impl<R: Rules> Node<R> {
         voters
     }
 
-    /// Asks all other voters if they would vote for this server in the next term. This changes neither their state nor
-    /// the term of this server.
+    /// Asks all other voters if they would vote for this server in the next term. Nobody begins that term yet.
     fn start_pre_vote(&mut self, why: RoleReason, out: &mut Output) {
         self.reset_election_timer();
         self.change_role(Role::PreCandidate(Campaign::default()), why, out);
@@ -224,6 +223,11 @@ impl<R: Rules> Node<R> {
         if self.keeps_lease() {
             self.note_vote(from, &request, VoteKind::PreVote, Some(self.lease_kept()), out);
             return;
+        }
+        // The sender's own term shows that our leader is deposed. Without CheckQuorum, that leader may never notice: it
+        // sends nothing to a server that joined later. It and its followers would then refuse pre-votes for ever.
+        if !self.config.check_quorum && term > self.hard_state.current_term && self.leader_alive().is_some() {
+            self.become_follower(term, None, self.higher_term(from, term), out);
         }
         let refusal = self.pre_vote_refusal(&request);
         let is_stale = matches!(refusal, Some(VoteRefusal::StaleTerm { .. }));
@@ -285,7 +289,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns the leader, if this server heard from it within the minimum election timeout, so that no election is
-    /// needed (thesis 4.2.3). A leader returns itself: CheckQuorum ensures that a deposed one does not do so for long.
+    /// needed (thesis 4.2.3). A leader returns itself.
     fn leader_alive(&self) -> Option<NodeId> {
         match &self.role {
             Role::Leader(_) => Some(self.config.id),

@@ -91,8 +91,8 @@ pub enum Fact {
         /// The current term of this server.
         current_term: Term,
     },
-    /// A leader ignored a reply from before the sender left and rejoined the cluster, or lost its disk. It says nothing
-    /// about the sender's present log.
+    /// A leader ignored a reply that may be from before the sender left and rejoined the cluster, lost its disk, or
+    /// regained its vote. It says nothing about the sender's present log.
     OldAnswerIgnored {
         /// The server whose reply does not count.
         from: NodeId,

@@ -31,7 +31,8 @@ pub enum Input {
     WriteDone(WriteId),
     /// A write failed. The content of stable storage is now unknown, so this server stops for good.
     WriteFailed,
-    /// The driver took a snapshot of the state machine, after applying the entry at `index`.
+    /// The driver took a snapshot of the state machine, after applying the entry at `index`. A server that joins a
+    /// cluster ignores it if it had not applied a configuration by then.
     SnapshotTaken {
         /// The last entry that the snapshot covers.
         index: Index,
@@ -78,7 +79,9 @@ pub struct WriteId(pub u64);
 
 /// What a driver must do after a step, in the order of the fields.
 ///
-/// A driver can reuse one `Output` for all steps: the node adds to it, and the driver drains it.
+/// A driver can reuse one `Output` for all steps: the node adds to it, and the driver drains it, after each step or
+/// after several. If a snapshot arrives meanwhile, it replaces the entries in `apply`, and their answers become
+/// [`Answer::ProposalUnknown`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Output {
     /// The writes for stable storage, in this order. After the sync, the driver reports them with [`Input::WriteDone`].
@@ -104,6 +107,21 @@ impl Output {
         self.apply.clear();
         self.answers.clear();
         self.facts.clear();
+    }
+
+    /// Sets `restore`. The snapshot includes the entries that earlier steps have left in `apply`, so the driver must not
+    /// apply them, and gets no results for their proposals.
+    pub(crate) fn restore_from(&mut self, snapshot: Arc<Snapshot>) {
+        self.restore = Some(snapshot);
+        let Some(first_dropped) = self.apply.first().map(|entry| entry.index) else { return };
+        self.apply.clear();
+        for answer in &mut self.answers {
+            if let Answer::Applied { proposal, entry } = *answer
+                && entry.index >= first_dropped
+            {
+                *answer = Answer::ProposalUnknown { proposal };
+            }
+        }
     }
 }
 
@@ -132,8 +150,8 @@ pub struct HardState {
     /// The candidate for which this server voted in that term.
     pub voted_for: Option<NodeId>,
     /// The incarnation of this server, if it lost its stable storage and may have broken promises. It then neither
-    /// votes nor campaigns, and its acknowledgements do not count. This ends when a leader that knows of the loss
-    /// admits the server in this incarnation.
+    /// votes nor campaigns, and its acknowledgements do not count. This ends when the server learns that a
+    /// configuration is committed that admits it in this incarnation.
     pub forgetful: Option<Incarnation>,
 }
 
@@ -181,7 +199,8 @@ pub enum Answer {
         /// The reason, and what the client can do.
         refusal: Refusal,
     },
-    /// This node lost leadership with the command in its log. Another leader may or may not commit it.
+    /// This node lost leadership with the command in its log. Another leader may or may not commit it. Or a
+    /// snapshot replaced the command's entry before the driver applied it, so its result is unknown.
     ProposalUnknown {
         /// The id that the driver gave to the command or the change of membership.
         proposal: ProposalId,

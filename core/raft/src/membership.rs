@@ -84,7 +84,6 @@ impl<R: Rules> Node<R> {
         }
         if changed {
             self.configuration_changed(out);
-            self.check_admission(out);
         }
     }
 
@@ -390,17 +389,20 @@ impl<R: Rules> Node<R> {
         self.advance_commit(out);
     }
 
-    /// Lets this server vote and count again after a loss of its disk, if the configuration in use admits its present
-    /// incarnation.
+    /// Lets this server vote and count again after a loss of its disk, if a committed configuration admits its present
+    /// incarnation. This must be checked whenever a follower's commit index rises.
     ///
-    /// The leader that appended this configuration knew of the loss. It had also committed a configuration in which
-    /// this server is not a voter. So a log without that configuration cannot be elected with a vote that this server
-    /// has forgotten. An admission from before the loss names another incarnation, and has no effect.
+    /// The entry names the incarnation, so it was created after the loss. Because it is committed, it follows all
+    /// entries that were committed with the lost disk's help, and this server has them again. Every later leader has the
+    /// entry too, so no candidate can win with a vote from before the loss.
+    ///
+    /// An uncommitted entry proves none of this. It may come from a deposed leader, whose log lacks entries that the
+    /// lost disk acknowledged to a later one.
     pub(crate) fn check_admission(&mut self, out: &mut Output) {
-        let (index, configuration) = self.configurations.latest();
         let Some(incarnation) = self.hard_state.forgetful else { return };
-        if configuration.admits(self.config.id, incarnation) {
-            let index = *index;
+        if let Some(index) = self.configurations.admission_of(self.config.id, incarnation)
+            && index <= self.commit_index
+        {
             self.hard_state.forgetful = None;
             self.durability.stage_hard_state();
             self.note(out, || Fact::AdmittedAnew { index, incarnation });

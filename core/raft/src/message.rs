@@ -98,7 +98,7 @@ pub struct AppendEntries {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AppendEntriesReply {
-    /// The round of the request.
+    /// The round of the request, or 0 if the request has an old term.
     pub round: u64,
     /// The follower's incarnation, if it lost its disk and does not count yet. See
     /// [`HardState::forgetful`](super::HardState::forgetful).
@@ -150,7 +150,7 @@ pub struct InstallSnapshot {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct InstallSnapshotReply {
-    /// The round of the request.
+    /// The round of the request, or 0 if the request has an old term.
     pub round: u64,
     /// The follower's incarnation, if it does not count yet; see [`AppendEntriesReply::forgetful`].
     pub forgetful: Option<Incarnation>,

@@ -185,7 +185,8 @@ impl<R: Rules> Node<R> {
 
     /// Starts a server as a follower (§5.2), with the content of its stable storage.
     ///
-    /// If that includes a snapshot, `out.restore` is set to it, and the state machine begins with it.
+    /// If that includes a snapshot, `out.restore` is set to it, and the state machine begins with it. `out` must
+    /// hold nothing from before a restart.
     pub fn new(config: Config, rules: R, persistent: Persistent, now: Micros, out: &mut Output) -> Node<R> {
         let Persistent { hard_state, snapshot, entries } = persistent;
         let configuration = match &snapshot {
@@ -227,11 +228,15 @@ impl<R: Rules> Node<R> {
             node.configuration_changed(out);
         }
         // Store that the disk was lost, so that the server still abstains after another restart.
-        if node.config.lost_disk.is_some() && node.hard_state.forgetful.is_none() {
-            node.hard_state.forgetful = node.config.lost_disk;
+        if let Some(incarnation) = node.config.lost_disk
+            && node.hard_state.forgetful.is_none()
+            && node.configurations.admission_of(node.config.id, incarnation).is_none()
+        {
+            node.hard_state.forgetful = Some(incarnation);
             node.durability.stage_hard_state();
-            node.flush(out);
         }
+        node.check_admission(out);
+        node.flush(out);
         node
     }
 

@@ -23,7 +23,8 @@ pub struct Progress {
     pub answered: bool,
     /// The newest round of the leader's messages to which the follower replied.
     pub round_answered: u64,
-    /// The round in which the follower was added. Replies to earlier rounds belong to a membership that has ended.
+    /// The round in which the follower was added, or in which `forgetful` last changed. Replies to earlier rounds may
+    /// belong to a membership that has ended, or to another disk.
     pub joined_in_round: u64,
     /// The follower's incarnation, if it lost its disk and is not admitted yet: its acknowledgements do not count.
     pub forgetful: Option<Incarnation>,
@@ -76,7 +77,7 @@ impl Progress {
             state: ProgressState::Probe { sent: false },
             heard_at: now,
             answered: false,
-            round_answered: round,
+            round_answered: 0,
             joined_in_round: round,
             forgetful: None,
             heartbeat_at: now,

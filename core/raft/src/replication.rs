@@ -178,6 +178,9 @@ impl<R: Rules> Node<R> {
     /// Sends a follower messages until it has been sent the whole log, or must reply first. If the entries that it
     /// needs are compacted, it gets the snapshot.
     fn replicate_sharing(&mut self, to: NodeId, shared: &mut SharedEntries, out: &mut Output) {
+        if self.sends_only_heartbeats_to(to) {
+            return;
+        }
         while let Some(progress) = self.progress_of(to) {
             let next_index = progress.next_index;
             if next_index > self.log.last().index || !progress.may_send(&self.config) {
@@ -192,6 +195,16 @@ impl<R: Rules> Node<R> {
             }
             self.send_entries(to, next_index, shared, out);
         }
+    }
+
+    /// Returns whether `to` is a learner, and this leader has not committed in its term yet.
+    ///
+    /// Another server may have an uncommitted configuration in which the learner votes. If only the learner got this
+    /// term's entries, it would refuse that server for its older log, but never campaign itself: nobody might win. Once
+    /// a majority of the voters has an entry of this term, one of them can win without the learner.
+    fn sends_only_heartbeats_to(&self, to: NodeId) -> bool {
+        let Role::Leader(leader) = &self.role else { return false };
+        self.commit_index < leader.first_of_term && !self.quorum_configuration().is_voter(to)
     }
 
     /// Sends the heartbeats that are due. A message with entries counts as one.
@@ -247,6 +260,12 @@ impl<R: Rules> Node<R> {
 
     /// Sends a follower its heartbeat, which also recovers from lost messages.
     fn send_heartbeat(&mut self, to: NodeId, out: &mut Output) {
+        if self.sends_only_heartbeats_to(to)
+            && let Some(progress) = self.progress_of(to)
+        {
+            self.send_append(to, progress.next_index.prev(), Arc::from([]), out);
+            return;
+        }
         let chunk_is_lost = self.chunk_is_lost(to);
         let notices_loss = self.rules.keeps(Rule::LostAppendNoticed);
         // The lowest `next_index` for which `replicate_to` sends anything: 0, unless a rule is left out.
@@ -351,7 +370,7 @@ impl<R: Rules> Node<R> {
     }
 
     /// Records a reply of the current term. Returns `false` if the reply does not count, because the follower has since
-    /// left and rejoined the cluster, or has lost its disk.
+    /// left and rejoined the cluster, has lost its disk, or has regained its vote.
     pub(crate) fn heard_from(
         &mut self,
         from: NodeId,
@@ -361,34 +380,30 @@ impl<R: Rules> Node<R> {
     ) -> bool {
         let now = self.now;
         let last = self.log.last().index;
-        let configuration = &self.configurations.latest().1;
         let Role::Leader(leader) = &mut self.role else { return false };
         let newest_round = leader.reads.round;
         let Some(progress) = leader.progress.get_mut(&from) else {
             self.note(out, || Fact::OldAnswerIgnored { from });
             return false;
         };
-        // The reply reports a lost disk, but the follower has since confirmed that it was admitted after that loss.
-        let predates_admission = progress.forgetful.is_none()
-            && progress.match_index > Index::ZERO
-            && forgetful.is_some_and(|incarnation| configuration.admits(from, incarnation));
-        let predates_joining =
-            self.rules.keeps(Rule::AnswersOfThisMembership) && round < progress.joined_in_round;
-        if predates_admission || predates_joining {
+        if round < progress.joined_in_round && self.rules.keeps(Rule::AnswersOfThisMembership) {
             self.note(out, || Fact::OldAnswerIgnored { from });
             return false;
         }
-        if let Some(incarnation) = forgetful
-            && progress.forgetful != forgetful
-        {
-            // The follower has lost all entries that it acknowledged. Its progress is reset, and replies from before
-            // the loss do not count.
-            let round = leader.reads.next_round(now);
-            *progress = Progress { forgetful, ..Progress::new(last, now, round) };
-            self.note(out, || Fact::DiskLossNoticed { follower: from, incarnation });
-            return false;
+        if progress.forgetful != forgetful {
+            // What one disk has acknowledged says nothing about another. That holds in both directions: a follower that
+            // no longer reports a loss may have been admitted, or may be back on its former disk. So its progress begins
+            // again, and a new round keeps the late replies of the other disk out. If this reply is itself late, the
+            // follower's next one corrects it.
+            let next_round = leader.reads.next_round(now);
+            // An admitted server may still be catching up, so the guess of what it needs next stays.
+            let probe_at = if forgetful.is_none() { progress.next_index.prev() } else { last };
+            *progress = Progress { forgetful, ..Progress::new(probe_at, now, next_round) };
+            if let Some(incarnation) = forgetful {
+                self.note(out, || Fact::DiskLossNoticed { follower: from, incarnation });
+                return false;
+            }
         }
-        progress.forgetful = forgetful;
         progress.heard_at = now;
         progress.answered = true;
         // No reply can answer a round that has not begun.

@@ -36,7 +36,8 @@ impl<R: Rules> Node<R> {
     /// Replaces the log up to `index` with a snapshot that the driver took after applying that entry.
     pub(crate) fn snapshot_taken(&mut self, index: Index, data: Bytes, out: &mut Output) {
         let Some(term) = self.log.term_at(index) else { return };
-        if index <= self.log.snapshot_id().index || index > self.last_applied {
+        if index <= self.log.snapshot_id().index || index > self.last_applied || !self.knows_voters_at(index)
+        {
             return;
         }
         let configuration = if self.rules.keeps(Rule::SnapshotCarriesConfiguration) {
@@ -53,9 +54,19 @@ impl<R: Rules> Node<R> {
         self.note(out, || Fact::Compacted { last_included });
     }
 
-    /// Returns how many entries a snapshot taken now would replace (§7).
+    /// Returns how many entries a snapshot taken now would replace (§7). That is 0 for a server that joins a cluster,
+    /// until it has applied a configuration.
     pub fn entries_to_compact(&self) -> u64 {
+        if !self.knows_voters_at(self.last_applied) {
+            return 0;
+        }
         self.last_applied.0.saturating_sub(self.log.snapshot_id().index.0)
+    }
+
+    /// A snapshot must name the voters, because it replaces the configuration of any server that installs it. The log
+    /// does not hold the cluster's first configuration, so a server that joins later knows none before the first change.
+    fn knows_voters_at(&self, index: Index) -> bool {
+        !self.configurations.at(index).voters().is_empty()
     }
 
     /// Returns `true` if a follower that answers still needs entries that a snapshot taken now would replace.
@@ -208,7 +219,7 @@ impl<R: Rules> Node<R> {
         let kept = self.replace_log(&snapshot);
         self.commit_index = last_included.index;
         self.last_applied = last_included.index;
-        out.restore = Some(snapshot);
+        out.restore_from(snapshot);
         self.note(out, || Fact::SnapshotInstalled { last_included, kept });
         self.configuration_changed(out);
         self.check_admission(out);

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 
 use mini_raft_core::check::Property;
 use mini_raft_core::play::play;
-use mini_raft_core::raft::Rule;
+use mini_raft_core::raft::{Body, Rule};
 use mini_raft_core::scenario::{self, Scenario};
-use mini_raft_core::sim::{Command, Endpoint, EventKind};
+use mini_raft_core::sim::{Command, Endpoint, EventKind, NetworkPayload};
 use mini_raft_tests::files::files_below;
 
 macro_rules! scenarios {
@@ -87,6 +87,11 @@ scenarios! { TEST_SCENARIOS, "tests/scenarios":
     fault_churn_reliable,
     fault_heal_converges,
     fault_duplicate_reorder_everything,
+    persist_admission_must_be_committed,
+    read_index_ignores_rounds_of_earlier_terms,
+    persist_old_round_hides_no_lost_disk,
+    member_learner_blocks_no_election,
+    prevote_deposed_leader_steps_down,
 }
 
 fn comes_true(stem: &str, json: &str) {
@@ -130,6 +135,36 @@ fn a_redirected_client_does_not_loop_forever() {
     // Each of the three requests is redirected at least once. One waits 1.3 s for a leader; with a hint every 20 ms,
     // that would be 60 attempts.
     assert!((6..=18).contains(&attempts), "{attempts} attempts");
+}
+
+/// node-3 later leads. Its snapshot would name no voters, and replace the configuration of node-2.
+#[test]
+fn a_joining_server_takes_no_snapshot_before_it_knows_the_voters() {
+    let json = r#"{"version": 1, "nodes": 3, "seed": 1, "until_ms": 2000,
+        "config": {"max_entries_per_append": 1, "max_inflight": 1},
+        "network": {"latency_ms": [5, 5]}, "disk": {"sync_ms": [1, 1]},
+        "steps": [
+            {"at_ms": 0, "do": "crash", "node": "node-2"},
+            {"at_ms": 10, "do": "timeout", "node": "node-0"},
+            {"at_ms": 200, "do": "members", "add": ["node-3"]},
+            {"at_ms": 220, "do": "snapshot", "node": "node-3"},
+            {"at_ms": 600, "do": "transfer", "to": "node-3"},
+            {"at_ms": 900, "do": "restart", "node": "node-2"}],
+        "expect": [{"leader": "node-3"}]}"#;
+    let mut scenario = Scenario::from_json(json).expect("it is right");
+    for snapshot_every in [1_000, 1] {
+        scenario.setup.config.snapshot_every = snapshot_every;
+        let report = play(&scenario, |event| {
+            if let EventKind::Send { payload, .. } = &event.kind
+                && let NetworkPayload::Peer(message) = &**payload
+                && let Body::InstallSnapshot(chunk) = &message.body
+            {
+                assert!(!chunk.configuration.voters().is_empty(), "{event:?}");
+            }
+        });
+        assert!(report.ok(), "{:?}", report.failures());
+        assert!(matches!(report.skipped[..], [(3, _)]), "{:?}", report.skipped);
+    }
 }
 
 fn json_of(stem: &str) -> &'static str {

@@ -80,6 +80,17 @@ fn the_library_raises_no_alarm_where_rafts_guarantees_hold() {
     }
 }
 
+/// Such a refusal does not repeat the round of its request.
+#[test]
+fn the_refusal_of_an_old_terms_request_names_that_request() {
+    let json = include_str!("../../../../tests/scenarios/read_index_ignores_rounds_of_earlier_terms.json");
+    let scenario = Scenario::from_json(json).expect("a scenario");
+    let log = MessageWriter::log_of(&scenario);
+    let refusals: Vec<&str> = log.lines().filter(|line| line.contains(r#""success":false"#)).collect();
+    assert!(!refusals.is_empty() && refusals.iter().all(|line| line.contains("reply_to")), "{refusals:#?}");
+    raises_no_alarm(&scenario);
+}
+
 /// Random runs that reveal a rule better than its counterexamples.
 const SEEDS: &[(Rule, u64)] = &[
     (Rule::ElectionMajority, 0),

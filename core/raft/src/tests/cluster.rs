@@ -101,7 +101,7 @@ impl Cluster {
         self.start_after(id, Some(Incarnation(self.losses)));
     }
 
-    fn start_after(&mut self, id: u32, lost_disk: Option<Incarnation>) {
+    pub(super) fn start_after(&mut self, id: u32, lost_disk: Option<Incarnation>) {
         let born = if id < self.born { Configuration::of_size(self.born) } else { Configuration::new([]) };
         let mut config = Config::new(NodeId(id), born);
         config.lost_disk = lost_disk;

@@ -212,3 +212,26 @@ fn election_without_an_own_vote() {
     cluster.elect(0);
     assert_eq!((cluster.node(0).role(), cluster.node(0).voted_for()), (RoleName::Leader, None));
 }
+
+/// A deposed leader sends nothing to a server that joined later, so only that server's pre-vote can tell of the new term.
+#[test]
+fn only_without_check_quorum_a_pre_vote_from_a_later_term_ends_the_trust_in_a_leader() {
+    for (check_quorum, senders_term, gives_way) in [(false, 2, true), (false, 1, false), (true, 2, false)] {
+        for voter in [0, 1] {
+            let mut cluster = if check_quorum {
+                Cluster::new(3)
+            } else {
+                Cluster::with(3, |config| config.check_quorum = false, [])
+            };
+            cluster.elect(0);
+            let campaign_term = Term(senders_term + 1);
+            let request =
+                RequestVote { campaign_term, last_log: EntryId::new(1, 1), leadership_transfer: false };
+            cluster.inject(2, voter, senders_term, Body::PreVote(request));
+            let reply = cluster.take_messages_to(2).pop().expect("a reply");
+            assert_eq!(reply.body, Body::PreVoteReply(VoteReply { campaign_term, vote_granted: gives_way }));
+            assert_eq!(reply.term, Term(if gives_way { 2 } else { 1 }));
+            assert_eq!(cluster.node(voter).leader().is_none(), gives_way);
+        }
+    }
+}

@@ -111,9 +111,9 @@ fn a_wiped_server_reports_its_admission_only_when_that_is_durable() {
     let admits = Configuration::of_size(3).with_admitted([(NodeId(1), Incarnation(1))]);
     let payload = Payload::Configuration(Arc::new(admits));
     let admission = Entry { term: last.term, index: last.index.next(), payload };
-    let append = |prev_log, entries| {
-        Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit: Index(0), round: 0 })
-    };
+    let leader_commit = admission.index;
+    let append =
+        |prev_log, entries| Body::AppendEntries(AppendEntries { prev_log, entries, leader_commit, round: 0 });
     cluster.inject(0, 1, 1, append(last, Arc::from([admission])));
     assert_eq!(cluster.node(1).forgets(), None, "it knows that it is admitted");
     assert_eq!(forgets(&cluster), Some(Incarnation(1)), "its disk does not");
@@ -262,11 +262,24 @@ fn persist_lost_disk_is_not_distrusted_for_a_late_answer() {
     cluster.elect(0);
     lose_disk(&mut cluster);
     settle(&mut cluster, 0);
-    admit(&mut cluster);
+    ask(&mut cluster, 0, change(&[], &[1], &[]));
+    settle(&mut cluster, 0);
+    ask(&mut cluster, 0, change(&[1], &[], &[]));
+    let mut late = Vec::new();
+    for _ in 0..6 {
+        cluster.pass(Micros::from_millis(50));
+        cluster.deliver_while(|message| {
+            if matches!(message.body, Body::AppendEntriesReply(reply) if reply.forgetful.is_some()) {
+                late.push(message.clone());
+            }
+            true
+        });
+    }
+    assert!(!late.is_empty());
     let match_index = cluster.node(0).log().last().index;
-    let outcome = AppendOutcome::Success { match_index };
-    let late = AppendEntriesReply { round: 1_000, forgetful: Some(Incarnation(1)), outcome };
-    cluster.inject(1, 0, 1, Body::AppendEntriesReply(late));
+    for message in late {
+        cluster.step(0, Input::Message(message));
+    }
     let of_wiped = cluster.node(0).progress().find(|(id, _)| *id == NodeId(1));
     let known = of_wiped.map(|(_, progress)| (progress.match_index, progress.forgetful));
     assert_eq!(known, Some((match_index, None)));
@@ -345,6 +358,101 @@ fn persist_lost_disk_learns_of_its_admission_from_another_leader() {
     settle(&mut cluster, 2);
     assert_eq!(forgets(&cluster), None);
     assert_eq!(cluster.node(1).log().last(), cluster.node(2).log().last());
+}
+
+/// A follower runs once without its disk, and then with it. Only the temporary disk has the last entry.
+#[test]
+fn a_disk_that_comes_back_counts_only_for_its_own_entries() {
+    let mut cluster = Cluster::with(3, |config| config.check_quorum = false, []);
+    cluster.elect(0);
+    let first_disk = std::mem::take(&mut cluster.disks[1]);
+    lose_disk(&mut cluster);
+    cluster.crash(2);
+    cluster.propose(0, "first");
+    settle(&mut cluster, 0);
+    assert_eq!(cluster.node(1).durable_index(), Index(2));
+
+    cluster.disks[1] = first_disk;
+    cluster.disks[1].slow = true;
+    cluster.start(1);
+    settle(&mut cluster, 0);
+    cluster.propose(0, "second");
+    settle(&mut cluster, 0);
+    assert_eq!(cluster.commands(0), [""; 0]);
+    cluster.disks[1].slow = false;
+    settle(&mut cluster, 0);
+    assert_eq!(cluster.commands(1), ["first", "second"]);
+}
+
+/// The leader begins a round when a disk comes back. The follower has not answered that round.
+#[test]
+fn an_earlier_reply_of_a_disk_that_came_back_confirms_no_read() {
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    let first_disk = std::mem::take(&mut cluster.disks[1]);
+    lose_disk(&mut cluster);
+    settle(&mut cluster, 0);
+    cluster.disks[1] = first_disk;
+    cluster.start(1);
+    cluster.pass(Micros::from_millis(50));
+    let heartbeat = cluster.take_messages_to(1).remove(0);
+    cluster.step(1, Input::Message(heartbeat));
+
+    cluster.step(0, Input::Read(ReadId(1)));
+    cluster.deliver_while(|message| message.from == NodeId(1));
+    assert!(cluster.reads_ready(0).is_empty());
+    cluster.crash(2);
+    cluster.heartbeat(0);
+    assert_eq!(cluster.reads_ready(0), [1]);
+}
+
+#[test]
+fn a_restart_with_lost_disk_set_takes_the_vote_only_for_a_new_loss() {
+    let mut cluster = filled_again();
+    admit(&mut cluster);
+    cluster.start_after(1, Some(Incarnation(1)));
+    assert_eq!(cluster.node(1).forgets(), None);
+    cluster.start_after(1, Some(Incarnation(2)));
+    assert_eq!(cluster.node(1).forgets(), Some(Incarnation(2)));
+}
+
+#[test]
+fn an_admission_takes_effect_with_a_restored_commit_index() {
+    let mut cluster = filled_again();
+    admit(&mut cluster);
+    let commit_index = cluster.node(1).commit_index();
+    cluster.disks[1].durable.hard_state.forgetful = Some(Incarnation(1));
+    cluster.start(1);
+    assert!(cluster.node(1).forgets().is_some(), "it does not know what is committed");
+    let mut out = Output::default();
+    cluster.node_mut(1).restore_commit_index(commit_index, &mut out);
+    assert_eq!(out.writes[0].hard_state.map(|state| state.forgetful), Some(None));
+}
+
+/// Otherwise, a driver would compact the log, and the server would need another snapshot.
+#[test]
+fn a_server_that_is_admitted_while_it_catches_up_still_needs_the_log() {
+    let one_at_a_time = |config: &mut Config| {
+        config.max_entries_per_append = 1;
+        config.max_inflight = 1;
+    };
+    let mut cluster = Cluster::with(3, one_at_a_time, []);
+    cluster.elect(0);
+    lose_disk(&mut cluster);
+    ask(&mut cluster, 0, change(&[], &[], &[1]));
+    settle(&mut cluster, 0);
+    cluster.isolate(1);
+    ask(&mut cluster, 0, change(&[1], &[], &[]));
+    cluster.propose_all(0, &["later"; 20]);
+    settle(&mut cluster, 0);
+    cluster.heal();
+    cluster.now += Micros::from_millis(50);
+    cluster.step(0, Input::TimerCheck);
+    while cluster.node(0).progress().any(|(_, progress)| progress.forgetful.is_some()) {
+        let message = cluster.network.pop_front().expect("the server catches up");
+        cluster.step(message.to.0, Input::Message(message));
+    }
+    assert!(cluster.node(0).log_is_needed());
 }
 
 fn admits_somebody(entries: &[Entry]) -> bool {

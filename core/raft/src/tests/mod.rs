@@ -5,6 +5,7 @@ mod cluster;
 mod catch_up;
 mod check_quorum;
 mod commit;
+mod config;
 mod durability;
 mod election;
 mod facts;

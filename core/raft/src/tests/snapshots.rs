@@ -406,3 +406,47 @@ fn equal_snapshots_of_two_servers_share_memory() {
     other.share_log_with(one.log());
     assert!(is_one(&other));
 }
+
+/// The leader of the current term may be the same server, and would count the round for this term.
+#[test]
+fn the_refusal_of_an_old_terms_snapshot_confirms_no_round() {
+    let mut cluster = Cluster::new(3);
+    cluster.start_with_log(1, 3, &[1]);
+    cluster.inject(0, 1, 2, whole_snapshot_of_term_2());
+    let reply = cluster.take_messages_to(0).pop().expect("a refusal");
+    assert!(
+        matches!(reply.body, Body::InstallSnapshotReply(InstallSnapshotReply { round: 0, .. })),
+        "{reply:?}"
+    );
+}
+
+#[test]
+fn a_snapshot_replaces_the_entries_that_the_driver_has_not_applied() {
+    let mut cluster = Cluster::new(3);
+    cluster.elect(0);
+    let proposal = cluster.propose(0, "covered");
+    let append = cluster.take_messages_to(1).remove(0);
+    cluster.step(1, Input::Message(append));
+    let acknowledgement = cluster.take_messages_to(0).remove(0);
+    let now = cluster.now;
+    let mut out = Output::default();
+    cluster.node_mut(0).step(now, Input::Message(acknowledgement), &mut out);
+    assert_eq!(out.apply.len(), 1);
+
+    let snapshot =
+        Message { from: NodeId(1), to: NodeId(0), term: Term(2), body: whole_snapshot_of_term_2() };
+    cluster.node_mut(0).step(now, Input::Message(snapshot), &mut out);
+    assert!(out.restore.is_some() && out.apply.is_empty());
+    assert_eq!(out.answers, [Answer::ProposalUnknown { proposal }]);
+}
+
+fn whole_snapshot_of_term_2() -> Body {
+    Body::InstallSnapshot(InstallSnapshot {
+        last_included: EntryId::new(2, 5),
+        configuration: Arc::new(Configuration::of_size(3)),
+        offset: 0,
+        data: Arc::from(*b"state"),
+        done: true,
+        round: 7,
+    })
+}

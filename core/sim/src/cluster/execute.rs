@@ -402,6 +402,10 @@ impl World {
         if !self.has_applied_since_snapshot(id) {
             return Err(format!("{id} has applied nothing since its last snapshot"));
         }
+        let node = self.machines[id.0 as usize].node();
+        if node.is_some_and(|node| node.applied_configuration().voters().is_empty()) {
+            return Err(format!("{id} has not applied a list of members yet, which a snapshot needs"));
+        }
         let cause = self.emit_fault(Command::Snapshot { node: id.into() }, Some(id), events);
         self.take_snapshot(id, Some(cause), events);
         Ok(())

@@ -119,7 +119,7 @@ fn append_answer<'a>(
     let request = past
         .filter(|event| event.seq < flight.sent_by)
         .filter_map(|event| delivered_request(event, flight))
-        .rfind(|(_, request)| answers(reply, request));
+        .rfind(|(term, request)| answers(reply, request, *term < message.term));
     let is_heartbeat = request.is_some_and(|(_, request)| request.entries.is_empty());
     let is_of_old_term = request.is_some_and(|(term, _)| term < message.term);
     match reply.outcome {
@@ -138,11 +138,14 @@ fn delivered_request<'a>(event: &'a Event, reply: &Flight) -> Option<(Term, &'a 
     (*from == reply.to && *to == reply.from).then_some((message.term, request))
 }
 
-fn answers(reply: &AppendEntriesReply, request: &AppendEntries) -> bool {
+fn answers(reply: &AppendEntriesReply, request: &AppendEntries, is_of_old_term: bool) -> bool {
     let last = request.entries.last().map_or(request.prev_log.index, |entry| entry.index);
-    let has_same_index = match reply.outcome {
-        AppendOutcome::Success { match_index } => match_index == last,
-        AppendOutcome::Failure { prev_log_index, .. } => prev_log_index == request.prev_log.index,
-    };
-    reply.round == request.round && has_same_index
+    match reply.outcome {
+        AppendOutcome::Success { match_index } => reply.round == request.round && match_index == last,
+        AppendOutcome::Failure { prev_log_index, .. } => {
+            // The refusal of an old term's request has round 0. In older recordings, it has the request's round.
+            let fits_round = reply.round == request.round || (is_of_old_term && reply.round == 0);
+            fits_round && prev_log_index == request.prev_log.index
+        }
+    }
 }

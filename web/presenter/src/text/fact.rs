@@ -65,7 +65,7 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
         ),
         Fact::OldAnswerIgnored { from } => detailed(
             tr!("{node} ignores an answer of {from}"),
-            tr!("{from} sent it before it left the cluster, came back or lost its disk"),
+            tr!("it may be from before {from} left, joined, lost its disk or regained its vote"),
         ),
         Fact::DiskLossNoticed { follower, .. } => plain(tr!(
             "{node} hears that {follower} has lost its disk, and no longer relies on what it acknowledged"

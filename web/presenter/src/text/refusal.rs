@@ -52,7 +52,7 @@ pub fn of_command(english: &str) -> String {
 }
 
 /// Returns the simulator's reasons about this server or this message, in the present language and in a fixed order.
-fn command_reasons(server: &str, id: &str) -> [String; 14] {
+fn command_reasons(server: &str, id: &str) -> [String; 15] {
     [
         tr!("{server} is down already"),
         tr!("{server} is not down"),
@@ -68,13 +68,15 @@ fn command_reasons(server: &str, id: &str) -> [String; 14] {
         tr!("there is no leader"),
         tr!("there is no running follower"),
         tr!("there is no running candidate"),
+        tr!("{server} has not applied a list of members yet, which a snapshot needs"),
     ]
 }
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_core::raft::NodeId;
     use mini_raft_core::sim::command::{MessageFilter, TimerMove};
-    use mini_raft_core::sim::{Command, Target};
+    use mini_raft_core::sim::{Command, Machine, Setup, Target};
     use serde_json::{Map, json};
 
     use super::*;
@@ -115,8 +117,24 @@ mod tests {
             }
             of_command(&world.command(&refused, &mut Vec::new()).unwrap_err())
         });
-        assert_eq!(refusals, command_reasons(&leader.to_string(), "99999"));
+        let [reasons @ .., _] = command_reasons(&leader.to_string(), "99999");
+        assert_eq!(refusals, reasons);
+        let [.., of_joining_server] = command_reasons("node-5", "");
+        assert_eq!(of_command(&refusal_of_a_joining_servers_snapshot()), of_joining_server);
         assert!(refusals.iter().all(|it| it.starts_with('¡')), "{refusals:?}");
         assert_eq!(of_command("node-1 is named twice"), "node-1 is named twice");
+    }
+
+    fn refusal_of_a_joining_servers_snapshot() -> String {
+        let mut setup = Setup::default();
+        setup.config.max_entries_per_append = 1;
+        let mut run = TestRun::new(setup);
+        run.run_for(1_000);
+        let joining = NodeId(5);
+        run.command(Command::Members { add: vec![joining.into()], remove: Vec::new(), learners: Vec::new() });
+        run.run_until(|world| {
+            world.machine(joining).and_then(Machine::node).is_some_and(|node| node.last_applied().0 > 0)
+        });
+        run.world().clone().command(&Command::Snapshot { node: joining.into() }, &mut Vec::new()).unwrap_err()
     }
 }

@@ -4,7 +4,7 @@ use mini_raft_core::raft::{EntryId, RequestVote, RoleName, Term, VoteRefusal, Vo
 use mini_raft_course::decision::Delivery;
 
 use super::vote::refusal_in;
-use super::{Ballot, Check, ReceiverChecks, Sign, VoteCheck};
+use super::{Ballot, Check, ReceiverChecks, Sign, Terms, VoteCheck};
 use crate::analysis::tally::Count;
 
 #[derive(Clone, Debug)]
@@ -14,6 +14,8 @@ pub enum PreVoteCheck {
         theirs: Term,
         ours: Term,
     },
+    /// Without CheckQuorum, the sender's own term has shown the voter that its leader, or the voter itself, is deposed.
+    LeaderIsDeposed(Terms),
     /// The term that the sender would begin, and the last entries of the two logs.
     UpToDate {
         term: Term,
@@ -38,7 +40,12 @@ impl ReceiverChecks {
         let is_stale = matches!(refusal, Some(VoteRefusal::StaleTerm { .. }));
         let later_term = PreVoteCheck::LaterTerm { theirs: term, ours: before.current_term() };
         self.add(Check::PreVote(later_term), Sign::of(!is_stale));
-        self.leader_is_silent(delivery);
+        let terms = Terms::of(delivery);
+        if terms.is_adopted {
+            self.add(Check::PreVote(PreVoteCheck::LeaderIsDeposed(terms)), Sign::Holds);
+        } else {
+            self.leader_is_silent(delivery);
+        }
         if refusal == Some(VoteRefusal::LostDisk) {
             let may_vote = VoteCheck::MayVote { voter: message.to, term, vote: None, refusal };
             self.add(Check::Vote(may_vote), Sign::Fails);

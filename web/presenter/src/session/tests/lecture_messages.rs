@@ -72,6 +72,18 @@ fn the_refusal_of_an_old_leader_does_not_blame_the_log() {
     assert_eq!([said(&session, "S3 → S1"), remark(&session)], ["t3: no, your term is old", ""]);
 }
 
+/// The heartbeat of a read has a later round, which the refusal does not repeat.
+#[test]
+fn the_refusal_of_an_old_leaders_read_does_not_blame_the_log() {
+    let mut session = typed("1/1/1");
+    make(&mut session, "lead 1, copy 2 3");
+    send(&mut session, Op::Get { key: "k".into() }, Some(0));
+    deliver(&mut session, "c1 → S1");
+    make(&mut session, "lead 2");
+    deliver(&mut session, "S1 → S3");
+    assert_eq!(said(&session, "S3 → S1"), "t3: no, your term is old");
+}
+
 #[test]
 fn the_answer_to_the_heartbeat_of_a_read_says_that_the_leader_still_leads() {
     let mut session = typed("1 1/1 1/1 1");

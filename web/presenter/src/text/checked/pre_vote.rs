@@ -2,7 +2,7 @@
 
 use super::vote::{ballot_values, compared_logs};
 use super::{Ends, Words, relation};
-use crate::analysis::checked::{PreVoteCheck, Sign};
+use crate::analysis::checked::{PreVoteCheck, Sign, Terms};
 use crate::text::labels::full_stop;
 use crate::text::vote::{self, Answer};
 use crate::text::{self, tally};
@@ -18,6 +18,15 @@ pub(super) fn words(check: &PreVoteCheck, sign: Sign, (sender, receiver): Ends) 
             format!("{theirs} {} {ours}", relation(theirs, ours)),
             tr!("{receiver} would not vote for {sender}: it is in term {ours} already."),
         ),
+        PreVoteCheck::LeaderIsDeposed(Terms { theirs, lost_role, .. }) => {
+            let values = if lost_role.is_some() {
+                tr!("{sender} is in term {theirs}, so {receiver} steps down")
+            } else {
+                tr!("{sender} is in term {theirs}, so {receiver} takes that term")
+            };
+            let outcome = full_stop(&values);
+            (t!("Is the leader gone?"), values, outcome)
+        }
         PreVoteCheck::UpToDate { term, theirs, ours } => (
             t!("Is the log up-to-date enough?"),
             compared_logs(theirs, ours),

@@ -2,6 +2,7 @@
 
 use mini_raft_core::kv::ClientId;
 use mini_raft_core::raft::{RequestVote, VoteReply};
+use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::Setup;
 
 use super::*;
@@ -43,6 +44,15 @@ impl State {
             }
             Body::RequestVote(_) if config.check_quorum && message.term.0 > self.term && leader.is_some() => {
                 lines.push(false, leader);
+            }
+            Body::PreVote(request)
+                if !config.check_quorum && message.term.0 > self.term && leader.is_some() =>
+            {
+                lines.add(true, compared(request.campaign_term.0, self.term));
+                lines.add(true, format!("{} {} {}", message.from.0, message.term, message.to.0));
+                self.follow(message.term.0);
+                let (is_up_to_date, logs) = self.compare_log(request.last_log);
+                lines.add(is_up_to_date, logs);
             }
             Body::PreVote(request) => self.pre_vote(request, leader, &mut lines),
             Body::PreVoteReply(reply) => self.count_pre_vote(message, reply, &mut lines),
@@ -179,4 +189,20 @@ fn the_lines_are_true_with_batches_pre_votes_check_quorum_and_leases() {
     ] {
         assert!(seen.contains(decision), "{decision} is not in {seen:#?}");
     }
+}
+
+#[test]
+fn the_lines_say_that_a_deposed_leader_steps_down_for_a_pre_vote() {
+    let json = include_str!("../../../../../../tests/scenarios/prevote_deposed_leader_steps_down.json");
+    let scenario = Scenario::from_json(json).expect("a scenario");
+    let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut Vec::new());
+    run.run_until(Micros::from_millis(4_100), &mut Vec::new());
+    let last_log = log_of(&run.world().machines()[3]).last();
+    let request = RequestVote { campaign_term: last_log.term.next(), last_log, leadership_transfer: false };
+    let message =
+        Message { from: NodeId(3), to: NodeId(0), term: last_log.term, body: Body::PreVote(request) };
+    let delivery = Delivery::of(run.world(), run.now(), &message).expect("the receiver runs");
+    let shown = checklist(ReceiverChecks::of(&delivery).expect("a pre-vote has checks"));
+    assert!(shown.lines.iter().all(|line| line.sign == Sign::Holds), "{shown:?}");
+    assert_eq!(shown.lines[1].values, format!("node-3 is in term {}, so node-0 steps down", last_log.term));
 }
