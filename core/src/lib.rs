@@ -28,9 +28,9 @@
 //!
 //! impl Server {
 //!     fn start(id: NodeId) -> Server {
-//!         let mut config = Config::new(id, Configuration::of_size(3));
-//!         // Different seeds give different election timeouts.
-//!         config.seed = u64::from(id.0);
+//!         // The default seed is only for a first start. Each restart needs a new `config.seed`, or a read on a
+//!         // follower can return an overwritten value.
+//!         let config = Config::new(id, Configuration::of_size(3));
 //!         let disk = Persistent::default();
 //!         // After a restart, `out.restore` would hold the snapshot with which the state machine begins.
 //!         let mut out = Output::default();
@@ -85,6 +85,7 @@
 //! assert!(servers.iter().all(|server| server.applied == ["city = Oslo"]));
 //! ```
 //!
+//! `examples/counter` in the repository adds threads, files, restarts, snapshots and reads.
 //! [`sim::World`] is such a driver with a network, disks and clocks that can fail, [`run::Run`] adds the checks, and
 //! [`play::play`] runs a [`scenario`].
 //!
