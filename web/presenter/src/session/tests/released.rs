@@ -129,9 +129,14 @@ fn the_links_of_8e0058bf_open_a_lecture_by_hand_and_steps_of_lessons() {
 
 /// `states.json` says what that version showed for each link.
 #[test]
-fn the_links_of_9ae3bc78_show_the_same_servers_at_the_same_moment() {
-    let states: Vec<Value> = serde_json::from_str(released!("9ae3bc78/states.json")).expect("JSON");
-    let links: Vec<&str> = released!("9ae3bc78/links.txt").lines().collect();
+fn links_show_the_same_servers_at_the_same_moment() {
+    assert_same_servers(released!("9ae3bc78/links.txt"), released!("9ae3bc78/states.json"));
+    assert_same_servers(released!("ef1546f4/links.txt"), released!("ef1546f4/states.json"));
+}
+
+fn assert_same_servers(links: &str, states: &str) {
+    let states: Vec<Value> = serde_json::from_str(states).expect("JSON");
+    let links: Vec<&str> = links.lines().collect();
     assert_eq!(links.len(), states.len());
     for (link, expected) in links.into_iter().zip(states) {
         let opened = after(Msg::OpenLink(link.to_owned()));
