@@ -128,7 +128,7 @@ api-test: ## Test the HTTP API with requests generated from its description, cli
 .PHONY: trunk-test
 trunk-test: ## Test `trunk serve`: open its page in headless Chromium, and see it reload after a change
 	@scripts/setup.sh trunk browser e2e
-	@# Trunk itself refuses this value of NO_COLOR.
+	@# Trunk 0.21 refuses this value of NO_COLOR.
 	NO_COLOR=1 $(WASM_ENV) $(RUN) node --test --test-timeout=1800000 tests/e2e/trunk-serve.mjs
 
 .PHONY: setup-test

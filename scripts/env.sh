@@ -9,7 +9,7 @@ case $TOOLS in
 esac
 TOOLS_SHOWN=${MINI_RAFT_TOOLS:-.tools}
 export PATH="$TOOLS/bin:$TOOLS/node/bin:$TOOLS/npm/node_modules/.bin:$PATH"
-# Trunk accepts only "true" and "false" here. For other programs, any value but the empty one means true.
+# Trunk 0.21 accepts only "true" and "false" here. For other programs, any value but the empty one means true.
 if [ -n "${NO_COLOR:-}" ]; then export NO_COLOR=true; else unset NO_COLOR; fi
 
 # The command-line tool and the library must match exactly, so Cargo.lock decides.

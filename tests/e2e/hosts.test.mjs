@@ -8,7 +8,7 @@ import { eventuallyAsync, pageTest } from "./harness.mjs";
 import { DIST, serveSite } from "./static-server.mjs";
 
 const WASM = (await readdir(DIST)).find((name) => name.endsWith(".wasm"));
-const SCRIPT = WASM.replace("_bg.wasm", ".js");
+const SCRIPT = (await readdir(DIST)).find((name) => /^mini-raft-web.*\.js$/.test(name));
 const PROGRAM = await readFile(join(DIST, WASM));
 const INDEX = await readFile(join(DIST, "index.html"));
 const FAILING = { open: false, allow: [/^other host: http:\/\/127\.0\.0\.1:/, /ERR_|WebAssembly|^exception: |module script/] };

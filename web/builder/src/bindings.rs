@@ -12,9 +12,8 @@ use wasm_bindgen_cli_support::Bindgen;
 use crate::effort::Effort;
 use crate::files::{create_empty, fingerprint, read, write};
 use crate::html::Tag;
+use crate::program::PROGRAM;
 
-/// The name of the page's program.
-pub(crate) const PROGRAM: &str = "mini-raft-web";
 /// The version of wasm-opt in `scripts/tools/package.json`. Older ones may lack the options that `index.html` names.
 const WASM_OPT_VERSION_MIN: u32 = 132;
 

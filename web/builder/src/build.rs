@@ -11,12 +11,13 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, bail};
 
-use crate::bindings::{PROGRAM, add_wasm};
+use crate::bindings::add_wasm;
 use crate::compress::compress_all;
 use crate::effort::Effort;
 use crate::files::{create_empty, read, write, write_named};
 use crate::finish::finish;
 use crate::html::{Tag, replace, tags};
+use crate::program::PROGRAM;
 use crate::{languages, rustflags};
 
 const TARGET: &str = "wasm32-unknown-unknown";

@@ -119,8 +119,8 @@ mod tests {
         let folder = folder.as_path();
         fs::create_dir(folder).unwrap();
         fs::write(folder.join("index.html"), BUILT).unwrap();
-        fs::write(folder.join("program_bg.wasm"), [0; 1000]).unwrap();
-        fs::write(folder.join("program.js"), "").unwrap();
+        fs::write(folder.join("mini-raft-web_bg.wasm"), [0; 1000]).unwrap();
+        fs::write(folder.join("mini-raft-web.js"), "").unwrap();
         fs::write(folder.join("one-file-1.js"), "start()").unwrap();
         finish(&root(), folder).unwrap();
 
@@ -138,7 +138,7 @@ mod tests {
         assert!(html.contains(&format!("<link rel=\"stylesheet\" href=\"./{style}\" />")), "{html}");
         // The hash of `start()`, by `openssl dgst -sha256 -binary | base64`.
         assert!(html.contains("'sha256-DIm7WJS6ZKDYe5qFLPy+h4JFI9Bol5QmYC57mt3Fb00='"), "{html}");
-        assert!(html.contains("data-program=\"./program_bg.wasm\" data-bytes=\"1000\""), "{html}");
+        assert!(html.contains("data-program=\"./mini-raft-web_bg.wasm\" data-bytes=\"1000\""), "{html}");
         assert!(!html.contains("<!--"), "{html}");
 
         let worker = read(&folder.join(worker)).unwrap();

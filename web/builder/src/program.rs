@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 
 use crate::files::{files_in, integrity, marked_as_utf8, read, write};
 use crate::html::{insert_at, tags};
@@ -13,31 +13,34 @@ use crate::languages::compile_all;
 /// The comments in `index.html` that mark the places of the scripts and of the animation.
 const SCRIPTS_MARKER: &str = "<!-- The scripts that start the program come here";
 const ANIMATION_MARKER: &str = "<!-- The recorded beginning of Play comes here";
-/// How wasm-bindgen ends the name of the program. Its JavaScript has `.js` instead.
-const WASM_ENDING: &str = "_bg.wasm";
+/// The name of the page's program.
+pub(crate) const PROGRAM: &str = "mini-raft-web";
+
+/// The names of the two files that wasm-bindgen makes of the program.
+struct ProgramFiles {
+    wasm: String,
+    script: String,
+}
 
 /// Adds all that to the page in `folder`, which must hold the program, and link to its style sheet.
 ///
 /// `start.js` is part of the page, so that the download begins without another round trip. It gets the program's size
 /// from here, because the headers of a host that compresses do not have it.
 pub(crate) fn add_program(root: &Path, folder: &Path) -> Result<()> {
-    let files = files_in(folder)?;
-    let name = files
-        .iter()
-        .find_map(|file| file.file_name()?.to_str()?.strip_suffix(WASM_ENDING))
-        .with_context(|| format!("{} holds no wasm program", folder.display()))?;
-    let bytes = fs::metadata(folder.join(format!("{name}{WASM_ENDING}")))?.len();
+    let program = ProgramFiles { wasm: find_file(folder, ".wasm")?, script: find_file(folder, ".js")? };
+    let ProgramFiles { wasm, script } = &program;
+    let bytes = fs::metadata(folder.join(wasm))?.len();
     let page = folder.join("index.html");
     let mut html = read(&page)?;
     let start = read(&root.join("web/assets/start.js"))?;
-    let parts = parts(&html, name, &start, folder)?;
+    let parts = parts(&html, &program, &start, folder)?;
     let languages = compile_all(root, folder)?;
     let scripts = format!(
         "<script id=\"languages\" type=\"application/json\">{languages}</script>\n    \
-         <script id=\"starter\" data-program=\"./{name}{WASM_ENDING}\" data-bytes=\"{bytes}\">{start}</script>\n    \
+         <script id=\"starter\" data-program=\"./{wasm}\" data-bytes=\"{bytes}\">{start}</script>\n    \
          <script id=\"parts\" type=\"application/json\">{parts}</script>\n    \
-         <link rel=\"modulepreload\" href=\"./{name}.js\" crossorigin />\n    \
-         <script type=\"module\">import init from \"./{name}.js\"; window.program?.start(init);</script>"
+         <link rel=\"modulepreload\" href=\"./{script}\" crossorigin />\n    \
+         <script type=\"module\">import init from \"./{script}\"; window.program?.start(init);</script>"
     );
     insert_at(&mut html, SCRIPTS_MARKER, &scripts)?;
     let animation = read(&root.join("web/assets/loading-animation.svg"))?;
@@ -45,9 +48,26 @@ pub(crate) fn add_program(root: &Path, folder: &Path) -> Result<()> {
     write(&page, &marked_as_utf8(&html))
 }
 
+/// Returns the name of the program's file with this ending. The middle of the name is up to trunk: 0.21 puts the same
+/// hash into both names, and 0.22 hashes each file by itself.
+fn find_file(folder: &Path, ending: &str) -> Result<String> {
+    let files = files_in(folder)?;
+    let names: Vec<&str> = files
+        .iter()
+        .filter_map(|file| file.file_name()?.to_str())
+        .filter(|name| name.starts_with(PROGRAM) && name.ends_with(ending))
+        .collect();
+    ensure!(
+        names.len() == 1,
+        "expected one file {PROGRAM}*{ending} in {}, but found {names:?}",
+        folder.display()
+    );
+    Ok(names[0].to_owned())
+}
+
 /// Lists what `web/assets/one-file.js` puts into a saved file, as JSON. A page without HTTPS cannot compute hashes, so
 /// they come from here.
-fn parts(html: &str, program: &str, start: &str, folder: &Path) -> Result<String> {
+fn parts(html: &str, program: &ProgramFiles, start: &str, folder: &Path) -> Result<String> {
     let mut parts = Vec::new();
     for link in tags(html, "link") {
         if link.attribute("rel") == Some("stylesheet")
@@ -68,8 +88,8 @@ fn parts(html: &str, program: &str, start: &str, folder: &Path) -> Result<String
             parts.push(part(folder, "script", name)?);
         }
     }
-    parts.push(part(folder, "bindings", &format!("{program}.js"))?);
-    parts.push(part(folder, "program", &format!("{program}{WASM_ENDING}"))?);
+    parts.push(part(folder, "bindings", &program.script)?);
+    parts.push(part(folder, "program", &program.wasm)?);
 
     let start_hash = integrity(start);
     let own_hash = hash_of(folder, own_script.context("index.html has lost one-file.js")?)?;

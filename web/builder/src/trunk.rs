@@ -18,8 +18,7 @@ use crate::style::add_style;
 /// Where trunk puts the page, unless `--dist` names another folder.
 const DEFAULT_OUTPUT: &str = "target/trunk";
 
-/// Completes the page that trunk has built. A debug build gets only its scripts, its style sheet and the pages of the
-/// common questions.
+/// Completes the page that trunk has built.
 pub(crate) fn post_build(root: &Path) -> Result<()> {
     if let Some((name, flags)) = rustflags::completed(|name| env::var(name).ok()) {
         println!(
@@ -28,13 +27,18 @@ pub(crate) fn post_build(root: &Path) -> Result<()> {
     }
     let page = PathBuf::from(variable("TRUNK_STAGING_DIR")?);
     if variable("TRUNK_PROFILE")? != "release" {
-        add_style(root, &page)?;
-        add_program(root, &page)?;
-        return add_questions(root, &page, None);
+        return complete_debug_page(root, &page);
     }
     finish(root, &page)?;
     compress_all(&page, Effort::Full)?;
     publish(root, &page, variable("TRUNK_DIST_DIR")?.as_ref())
+}
+
+/// A debug build gets only its scripts, its style sheet and the pages of the common questions.
+fn complete_debug_page(root: &Path, page: &Path) -> Result<()> {
+    add_style(root, page)?;
+    add_program(root, page)?;
+    add_questions(root, page, None)
 }
 
 /// Reads an environment variable that trunk sets for its hooks.
@@ -63,7 +67,53 @@ fn publish(root: &Path, page: &Path, output: &Path) -> Result<()> {
 mod tests {
     use std::{env, fs, process};
 
-    use super::{DEFAULT_OUTPUT, publish};
+    use anyhow::Result;
+
+    use super::{DEFAULT_OUTPUT, complete_debug_page, files_in, publish, read};
+    use crate::root;
+
+    /// Runs the hook on a page whose program has these files, and returns the page's HTML.
+    fn completed_page(test: &str, program_files: &[&str]) -> Result<String> {
+        let page = env::temp_dir().join(format!("mini-raft-hook-{test}-{}", process::id()));
+        fs::create_dir(&page).unwrap();
+        fs::copy(root().join("index.html"), page.join("index.html")).unwrap();
+        for asset in files_in(&root().join("web/assets")).unwrap() {
+            fs::copy(&asset, page.join(asset.file_name().unwrap())).unwrap();
+        }
+        for name in program_files {
+            fs::write(page.join(name), name).unwrap();
+        }
+        let outcome = complete_debug_page(&root(), &page);
+        let html = read(&page.join("index.html")).unwrap();
+        fs::remove_dir_all(page).unwrap();
+        outcome.map(|()| html)
+    }
+
+    #[test]
+    fn the_script_may_have_the_hash_of_the_wasm_or_its_own() {
+        let wasm = "mini-raft-web-1a_bg.wasm";
+        for script in ["mini-raft-web-1a.js", "mini-raft-web-2b.js"] {
+            let html = completed_page("names", &[wasm, script]).unwrap();
+            for expected in [
+                format!(r#"data-program="./{wasm}""#),
+                format!(r#""role":"program","url":"./{wasm}""#),
+                format!(r#"rel="modulepreload" href="./{script}""#),
+                format!(r#"import init from "./{script}""#),
+                format!(r#""role":"bindings","url":"./{script}""#),
+            ] {
+                assert!(html.contains(&expected), "{expected} in {html}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_missing_or_ambiguous_script_is_reported() {
+        let files = ["mini-raft-web-1a_bg.wasm", "mini-raft-web-2b.js", "mini-raft-web-3c.js"];
+        for present in [&files[..1], &files[..]] {
+            let error = completed_page("errors", present).unwrap_err().to_string();
+            assert!(error.contains("expected one file mini-raft-web*.js"), "{error}");
+        }
+    }
 
     #[test]
     fn only_a_plain_release_build_replaces_dist() {
