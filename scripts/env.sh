@@ -14,7 +14,8 @@ if [ -n "${NO_COLOR:-}" ]; then export NO_COLOR=true; else unset NO_COLOR; fi
 
 # The command-line tool and the library must match exactly, so Cargo.lock decides.
 WASM_BINDGEN_VERSION=$(sed -n '/^name = "wasm-bindgen"$/{n;s/^version = "\(.*\)"/\1/p;}' "$MINI_RAFT_ROOT/Cargo.lock")
-TRUNK_VERSION=0.21.14
+# The weekly workflow overrides this version, to test the newest.
+TRUNK_VERSION=${MINI_RAFT_TRUNK_VERSION:-0.21.14}
 LLVM_COV_VERSION=0.9.1
 MUTANTS_VERSION=27.1.0
 SCHEMATHESIS_VERSION=4.32.5

@@ -50,3 +50,46 @@ jobs:
         with:
           node-version: 22
       - run: make ${{ matrix.targets }}
+
+  # The other jobs pin their tools, but a newcomer installs the newest.
+  newest-trunk:
+    name: make trunk-test with the newest Trunk
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    env:
+      MINI_RAFT_CHROMIUM: /usr/bin/google-chrome
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
+        with:
+          node-version: 22
+      - name: Install the newest Trunk, which may need the newest Rust
+        run: |
+          rustup toolchain install stable --profile minimal
+          cargo +stable install --locked --debug trunk
+          version=$(trunk --version)
+          echo "MINI_RAFT_TRUNK_VERSION=${version#trunk }" >>"$GITHUB_ENV"
+      - run: make trunk-test
+
+  newest-rust:
+    name: make test with the newest stable Rust
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    permissions:
+      contents: read
+    env:
+      MINI_RAFT_CHROMIUM: /usr/bin/google-chrome
+      RUSTUP_TOOLCHAIN: stable
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
+        with:
+          node-version: 22
+      - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
+      - run: make test
