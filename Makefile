@@ -197,7 +197,7 @@ lint: ## Check format, clippy (natively and for wasm), documentation, the releas
 	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --profile quick --locked -- -D warnings
 	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --profile quick --no-deps --locked
 	cargo test --locked --manifest-path tests/interface/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/interface"
-	cargo clippy --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --all-targets -- -D warnings
+	cargo clippy --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --workspace --all-targets -- -D warnings
 	$(PAGE) check-translations
 	$(RUN) node --test --test-reporter=spec tests/compat/compat.test.mjs
 	scripts/planted.sh --apply

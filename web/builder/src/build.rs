@@ -7,11 +7,12 @@
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use anyhow::{Context, Result, bail};
 
 use crate::bindings::add_wasm;
+use crate::cargo::{cargo, target_folder};
 use crate::compress::compress_all;
 use crate::effort::Effort;
 use crate::files::{create_empty, read, write, write_named};
@@ -35,7 +36,7 @@ impl Effort {
 /// Builds a page that may travel over a network.
 pub(crate) fn build_compressed(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
     build(root, folder, effort)?;
-    compress_all(folder, effort)
+    compress_all(root, folder, effort)
 }
 
 /// Builds the page for a browser on this machine, where compression would only cost time. Returns its folder.
@@ -63,22 +64,6 @@ fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
     changes.sort_by_key(|(span, _)| span.start);
     write(&folder.join("index.html"), &replace(&html, changes))?;
     finish(root, folder)
-}
-
-/// Asks Cargo for the folder of its output, which variables and configuration files can change.
-fn target_folder(root: &Path) -> Result<PathBuf> {
-    let mut cargo = cargo(root);
-    cargo.args(["metadata", "--no-deps", "--format-version", "1"]).stderr(Stdio::inherit());
-    let output = cargo.output().context("cargo does not start")?;
-    let metadata: serde_json::Value =
-        serde_json::from_slice(&output.stdout).context("cargo metadata failed")?;
-    Ok(metadata["target_directory"].as_str().context("cargo metadata names no target directory")?.into())
-}
-
-fn cargo(root: &Path) -> Command {
-    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    cargo.current_dir(root);
-    cargo
 }
 
 /// Compiles the program, and returns the path of its file.
@@ -141,25 +126,5 @@ fn follow(tag: &Tag, root: &Path, folder: &Path, program: &Path, effort: Effort)
         }
         Some("rust") => add_wasm(tag, folder, program, effort).map(|()| String::new()),
         Some(other) => bail!("index.html asks trunk for \"{other}\", which is not known here: {}", tag.text),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::{env, fs, process};
-
-    use super::target_folder;
-
-    #[test]
-    fn the_target_folder_is_the_one_in_cargos_configuration() {
-        let root = env::temp_dir().join(format!("mini-raft-target-{}", process::id()));
-        fs::create_dir_all(root.join(".cargo")).unwrap();
-        fs::write(root.join("Cargo.toml"), "[workspace]\n").unwrap();
-        fs::write(root.join(".cargo/config.toml"), "build.target-dir = \"elsewhere\"\n").unwrap();
-        // The variables override the file.
-        let expected = env::var_os("CARGO_TARGET_DIR").or(env::var_os("CARGO_BUILD_TARGET_DIR"));
-        let folder = target_folder(&root).unwrap();
-        assert!(folder.ends_with(expected.unwrap_or("elsewhere".into())), "{folder:?}");
-        fs::remove_dir_all(root).unwrap();
     }
 }

@@ -1,13 +1,10 @@
 //! Writes compressed copies of the page's files, so that a server need not compress while it answers.
 
-use std::fs;
-use std::io::Write;
-use std::path::Path;
+use std::path::{self, Path};
 
-use anyhow::{Context, Result};
-use flate2::Compression;
-use flate2::write::GzEncoder;
+use anyhow::{Context, Result, ensure};
 
+use crate::cargo::{cargo, target_folder};
 use crate::effort::Effort;
 use crate::files::files_in;
 use crate::questions::is_question_page;
@@ -15,41 +12,24 @@ use crate::questions::is_question_page;
 /// Writes `NAME.br` and `NAME.gz` beside each file in `folder`, unless they would be no smaller than the file.
 ///
 /// Brotli is smaller, but browsers accept it only over HTTPS and from localhost.
-pub(crate) fn compress_all(folder: &Path, effort: Effort) -> Result<()> {
-    for file in files_in(folder)? {
-        // These pages are small and many, and some hosts limit the number of files in an upload.
-        if is_question_page(folder, &file) {
-            continue;
-        }
-        let content = fs::read(&file).with_context(|| format!("{} cannot be read", file.display()))?;
-        for (ending, compressed) in [("br", brotli(&content, effort)?), ("gz", gzip(&content, effort)?)] {
-            if compressed.len() < content.len() {
-                let copy = file.with_added_extension(ending);
-                fs::write(&copy, compressed)
-                    .with_context(|| format!("{} cannot be written", copy.display()))?;
-            }
-        }
-    }
+pub(crate) fn compress_all(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
+    // The compressor runs in `root`, which need not be the current folder.
+    let folder = path::absolute(folder)?;
+    let mut files = files_in(&folder)?;
+    // These pages are small and many, and some hosts limit the number of files in an upload.
+    files.retain(|file| !is_question_page(&folder, file));
+    let effort = match effort {
+        Effort::Quick => "quick",
+        Effort::Full => "full",
+    };
+    let mut compressor = cargo(root);
+    compressor.args(["run", "--quiet", "--locked", "--manifest-path", "web/builder/compressor/Cargo.toml"]);
+    compressor.arg("--target-dir").arg(target_folder(root)?.join("tool"));
+    compressor.args(["--", effort]).args(files);
+    println!("compressing the page");
+    let status = compressor.status().context("cargo does not start")?;
+    ensure!(status.success(), "the page cannot be compressed: {status}");
     Ok(())
-}
-
-fn brotli(content: &[u8], effort: Effort) -> Result<Vec<u8>> {
-    // The highest quality, 11, takes more than twice as long.
-    let quality = match effort {
-        Effort::Quick => 1,
-        Effort::Full => 10,
-    };
-    Ok(mini_raft_brotli::compress(content, quality)?)
-}
-
-fn gzip(content: &[u8], effort: Effort) -> Result<Vec<u8>> {
-    let level = match effort {
-        Effort::Quick => Compression::fast(),
-        Effort::Full => Compression::best(),
-    };
-    let mut encoder = GzEncoder::new(Vec::new(), level);
-    encoder.write_all(content)?;
-    Ok(encoder.finish()?)
 }
 
 #[cfg(test)]
@@ -58,6 +38,7 @@ mod tests {
     use std::{env, fs, process};
 
     use super::{Effort, compress_all};
+    use crate::root;
 
     #[test]
     fn a_file_gets_copies_with_the_same_content_if_they_are_smaller() {
@@ -67,7 +48,7 @@ mod tests {
             fs::create_dir(&folder).unwrap();
             fs::write(folder.join("long.js"), &text).unwrap();
             fs::write(folder.join("short.js"), "1").unwrap();
-            compress_all(&folder, effort).unwrap();
+            compress_all(&root(), &folder, effort).unwrap();
 
             let open = |name| fs::File::open(folder.join(name)).unwrap();
             assert_eq!(read_to_string(brotli::Decompressor::new(open("long.js.br"), 4096)).unwrap(), text);
@@ -85,7 +66,7 @@ mod tests {
         for name in names {
             fs::write(folder.join(name), "Raft ".repeat(100)).unwrap();
         }
-        compress_all(&folder, Effort::Quick).unwrap();
+        compress_all(&root(), &folder, Effort::Quick).unwrap();
 
         for ending in ["br", "gz"] {
             let copied = names.map(|name| folder.join(name).with_added_extension(ending).exists());

@@ -14,6 +14,7 @@
 mod bindings;
 #[cfg(feature = "build")]
 mod build;
+mod cargo;
 mod compress;
 mod effort;
 mod files;

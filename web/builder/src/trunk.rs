@@ -30,7 +30,7 @@ pub(crate) fn post_build(root: &Path) -> Result<()> {
         return complete_debug_page(root, &page);
     }
     finish(root, &page)?;
-    compress_all(&page, Effort::Full)?;
+    compress_all(root, &page, Effort::Full)?;
     publish(root, &page, variable("TRUNK_DIST_DIR")?.as_ref())
 }
 
