@@ -84,7 +84,7 @@ dev: ## Install trunk and run `trunk serve`, which builds again and reloads when
 
 .PHONY: build
 build: ## Build the page as a static site in dist/, which works under any path
-	@scripts/setup.sh build
+	@scripts/setup.sh $(if $(QUICK),rust,build)
 	$(RUN) $(PAGE) build dist $(if $(QUICK),quick)
 
 .PHONY: translations

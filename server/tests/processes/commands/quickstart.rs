@@ -27,6 +27,9 @@ fn every_command_of_the_quick_start_does_what_it_says() {
     // and accepts the options.
     assert!(build.contains("cargo build "), "the first block builds the program: {build}");
     let build = build.replace("cargo build ", "cargo tree --depth 0 ");
+    assert!(build.starts_with("make build "), "the program contains the page, so that comes first: {build}");
+    // A real build would replace the page in `dist/`, which other tests use.
+    let build = build.replace("make build ", "make --dry-run build ");
     let script = format!(
         "set -euo pipefail\ncd '{}/..'\n{build}\ncd '{}'\n{}",
         env!("CARGO_MANIFEST_DIR"),
