@@ -39,6 +39,7 @@ jobs:
       - name: Build
         env:
           MINI_RAFT_PAGE_URL: ${{ steps.site.outputs.url }}
+          MINI_RAFT_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
         run: make build
       - name: Test in Chromium
         env:

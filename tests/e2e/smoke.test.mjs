@@ -20,7 +20,8 @@ pageTest("After a crash, the page shows the message for a bug report", { allow: 
     dispatchEvent(new ErrorEvent("error", { error: new WebAssembly.RuntimeError("unreachable") }));
   });
   const said = await page.locator("#start").textContent();
-  assert.match(said, /has stopped.*add this: panicked at core\/sim\/src\/run\.rs:7:9:\nno such node$/s);
+  // The Pages workflow tests a page that has the link.
+  assert.match(said, /has stopped.*add this: panicked at core\/sim\/src\/run\.rs:7:9:\nno such node(Report a bug ↗)?$/s);
 });
 
 const refused = { allow: [/Content Security Policy/] };

@@ -66,6 +66,8 @@
     // Without a `<`, no text can end its element.
     const asJson = (value) => JSON.stringify(value).replaceAll("<", "\\u003c");
     const asText = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+    const starter = document.getElementById("starter");
+    const repository = asText(starter.dataset.repository).replaceAll('"', "&quot;");
     // The byte order mark overrides the encoding that a host declares.
     const html = `\ufeff<!doctype html>
 <html lang="${language?.tag ?? "en"}">
@@ -77,7 +79,7 @@
 <meta name="color-scheme" content="light dark">
 <meta name="referrer" content="no-referrer">
 <script id="languages" type="application/json">${asJson(language ? [language] : [])}<\/script>
-<script id="starter">${document.getElementById("starter").text}<\/script>
+<script id="starter" data-repository="${repository}">${starter.text}<\/script>
 </head>
 <body>
 <main id="start" class="start">

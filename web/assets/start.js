@@ -6,6 +6,8 @@
 (function () {
   /** The URL and the size of the program. A saved file has neither: one-file.js unpacks its program. */
   var file = document.currentScript.dataset;
+  /** The address of the repository. It is empty if the build was given none. */
+  var repository = document.currentScript.dataset.repository;
   var root = document.documentElement;
   /** The languages besides English. Each gets the `text` of its catalogue when that arrives. A saved file has it. */
   var languages = JSON.parse(document.getElementById("languages").text);
@@ -278,7 +280,18 @@
     notice.textContent = "";
     notice.appendChild(strong);
     notice.appendChild(document.createTextNode(" " + translate(problem[1]).split("{reason}").join(problem[2])));
+    // Only a crash is a bug. A page that cannot start has a problem with its browser or its host.
+    if (started && repository) notice.appendChild(linkToIssues());
     if (isTooOld) showAlone(notice);
+  }
+
+  function linkToIssues() {
+    var link = document.createElement("a");
+    link.href = repository + "/issues";
+    link.target = "_blank";
+    link.rel = "noopener";
+    link.textContent = translate(phrase("Report a bug ↗"));
+    return link;
   }
 
   /** An old browser understands only parts of the style sheet, so its notice does without. */

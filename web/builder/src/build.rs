@@ -19,6 +19,7 @@ use crate::files::{create_empty, read, write, write_named};
 use crate::finish::finish;
 use crate::html::{Tag, replace, tags};
 use crate::program::PROGRAM;
+use crate::repository::repository_address;
 use crate::{languages, rustflags};
 
 const TARGET: &str = "wasm32-unknown-unknown";
@@ -48,8 +49,9 @@ pub(crate) fn build_local(root: &Path) -> Result<PathBuf> {
 
 /// Builds the page into `folder`, and deletes everything that was in it before.
 fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
-    // A broken catalogue is reported before the long wait for the compiler.
+    // A broken catalogue or a wrong address is reported before the long wait for the compiler.
     languages::read_all(root)?;
+    let repository = repository_address()?;
     let program = compile(root, effort)?;
     create_empty(folder)?;
     let html = read(&root.join("index.html"))?;
@@ -63,7 +65,7 @@ fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
     }
     changes.sort_by_key(|(span, _)| span.start);
     write(&folder.join("index.html"), &replace(&html, changes))?;
-    finish(root, folder)
+    finish(root, folder, repository.as_deref())
 }
 
 /// Compiles the program, and returns the path of its file.

@@ -11,7 +11,7 @@ use crate::html::{insert_at, tags, without_comments};
 use crate::languages::FILE_PREFIX;
 use crate::preview::{ADDRESS, PICTURE, add_picture, folder_address};
 use crate::program::add_program;
-use crate::questions::add_questions;
+use crate::questions::{Addresses, add_questions};
 use crate::style::add_style;
 
 /// The comment in `index.html` that marks the place of the policy. It comes early, so that the policy covers everything
@@ -19,9 +19,9 @@ use crate::style::add_style;
 const POLICY_MARKER: &str = "<!-- The Content-Security-Policy comes here";
 
 /// Finishes the page in `folder`, which trunk or [`crate::build`] has built.
-pub(crate) fn finish(root: &Path, folder: &Path) -> Result<()> {
+pub(crate) fn finish(root: &Path, folder: &Path, repository: Option<&str>) -> Result<()> {
     add_style(root, folder)?;
-    add_program(root, folder)?;
+    add_program(root, folder, repository)?;
     let page = folder.join("index.html");
     let html = add_offline_script(&read(&page)?, root, folder)?;
     let mut html = add_policy(html)?;
@@ -30,7 +30,7 @@ pub(crate) fn finish(root: &Path, folder: &Path) -> Result<()> {
     write(&page, &without_comments(&html))?;
     write_offline_worker(root, folder)?;
     // These come after the worker, which would download them all for every visitor.
-    add_questions(root, folder, address.as_deref())
+    add_questions(root, folder, Addresses { page: address.as_deref(), repository })
 }
 
 /// Whether this page has the script with which `trunk serve` reloads it.
@@ -122,7 +122,7 @@ mod tests {
         fs::write(folder.join("mini-raft-web_bg.wasm"), [0; 1000]).unwrap();
         fs::write(folder.join("mini-raft-web.js"), "").unwrap();
         fs::write(folder.join("one-file-1.js"), "start()").unwrap();
-        finish(&root(), folder).unwrap();
+        finish(&root(), folder, Some("https://example.org/me/raft")).unwrap();
 
         let mut names: Vec<String> = fs::read_dir(folder)
             .unwrap()
@@ -139,6 +139,7 @@ mod tests {
         // The hash of `start()`, by `openssl dgst -sha256 -binary | base64`.
         assert!(html.contains("'sha256-DIm7WJS6ZKDYe5qFLPy+h4JFI9Bol5QmYC57mt3Fb00='"), "{html}");
         assert!(html.contains("data-program=\"./mini-raft-web_bg.wasm\" data-bytes=\"1000\""), "{html}");
+        assert!(html.contains("data-repository=\"https://example.org/me/raft\""), "{html}");
         assert!(!html.contains("<!--"), "{html}");
 
         let worker = read(&folder.join(worker)).unwrap();

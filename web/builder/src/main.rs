@@ -24,6 +24,7 @@ mod languages;
 mod preview;
 mod program;
 mod questions;
+mod repository;
 mod rustflags;
 #[cfg(feature = "build")]
 mod serve;

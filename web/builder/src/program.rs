@@ -7,7 +7,7 @@ use std::path::Path;
 use anyhow::{Context, Result, ensure};
 
 use crate::files::{files_in, integrity, marked_as_utf8, read, write};
-use crate::html::{insert_at, tags};
+use crate::html::{escaped, insert_at, tags};
 use crate::languages::compile_all;
 
 /// The comments in `index.html` that mark the places of the scripts and of the animation.
@@ -26,7 +26,7 @@ struct ProgramFiles {
 ///
 /// `start.js` is part of the page, so that the download begins without another round trip. It gets the program's size
 /// from here, because the headers of a host that compresses do not have it.
-pub(crate) fn add_program(root: &Path, folder: &Path) -> Result<()> {
+pub(crate) fn add_program(root: &Path, folder: &Path, repository: Option<&str>) -> Result<()> {
     let program = ProgramFiles { wasm: find_file(folder, ".wasm")?, script: find_file(folder, ".js")? };
     let ProgramFiles { wasm, script } = &program;
     let bytes = fs::metadata(folder.join(wasm))?.len();
@@ -35,9 +35,11 @@ pub(crate) fn add_program(root: &Path, folder: &Path) -> Result<()> {
     let start = read(&root.join("web/assets/start.js"))?;
     let parts = parts(&html, &program, &start, folder)?;
     let languages = compile_all(root, folder)?;
+    let repository = escaped(repository.unwrap_or_default());
     let scripts = format!(
         "<script id=\"languages\" type=\"application/json\">{languages}</script>\n    \
-         <script id=\"starter\" data-program=\"./{wasm}\" data-bytes=\"{bytes}\">{start}</script>\n    \
+         <script id=\"starter\" data-program=\"./{wasm}\" data-bytes=\"{bytes}\" \
+         data-repository=\"{repository}\">{start}</script>\n    \
          <script id=\"parts\" type=\"application/json\">{parts}</script>\n    \
          <link rel=\"modulepreload\" href=\"./{script}\" crossorigin />\n    \
          <script type=\"module\">import init from \"./{script}\"; window.program?.start(init);</script>"

@@ -11,7 +11,8 @@ use crate::effort::Effort;
 use crate::files::{create_empty, files_in, read};
 use crate::finish::{finish, is_for_trunk_serve};
 use crate::program::add_program;
-use crate::questions::add_questions;
+use crate::questions::{Addresses, add_questions};
+use crate::repository::repository_address;
 use crate::rustflags;
 use crate::style::add_style;
 
@@ -26,19 +27,20 @@ pub(crate) fn post_build(root: &Path) -> Result<()> {
         );
     }
     let page = PathBuf::from(variable("TRUNK_STAGING_DIR")?);
+    let repository = repository_address()?;
     if variable("TRUNK_PROFILE")? != "release" {
-        return complete_debug_page(root, &page);
+        return complete_debug_page(root, &page, repository.as_deref());
     }
-    finish(root, &page)?;
+    finish(root, &page, repository.as_deref())?;
     compress_all(root, &page, Effort::Full)?;
     publish(root, &page, variable("TRUNK_DIST_DIR")?.as_ref())
 }
 
 /// A debug build gets only its scripts, its style sheet and the pages of the common questions.
-fn complete_debug_page(root: &Path, page: &Path) -> Result<()> {
+fn complete_debug_page(root: &Path, page: &Path, repository: Option<&str>) -> Result<()> {
     add_style(root, page)?;
-    add_program(root, page)?;
-    add_questions(root, page, None)
+    add_program(root, page, repository)?;
+    add_questions(root, page, Addresses { page: None, repository })
 }
 
 /// Reads an environment variable that trunk sets for its hooks.
@@ -83,7 +85,7 @@ mod tests {
         for name in program_files {
             fs::write(page.join(name), name).unwrap();
         }
-        let outcome = complete_debug_page(&root(), &page);
+        let outcome = complete_debug_page(&root(), &page, None);
         let html = read(&page.join("index.html")).unwrap();
         fs::remove_dir_all(page).unwrap();
         outcome.map(|()| html)

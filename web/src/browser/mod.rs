@@ -88,6 +88,12 @@ pub fn now_ms() -> f64 {
     window().performance().map_or(0.0, |clock| clock.now())
 }
 
+/// Returns the address of the page's repository, without a slash at its end. `None` if the build was given none.
+pub fn repository() -> Option<String> {
+    let address = find("#starter")?.get_attribute("data-repository")?;
+    if address.is_empty() { None } else { Some(address) }
+}
+
 /// Whether a media query of CSS holds now.
 pub fn media_matches(query: &str) -> bool {
     window().match_media(query).ok().flatten().is_some_and(|media| media.matches())

@@ -3,7 +3,8 @@
 //! list of `headings`, and the types below describe their fields, beginning with [`Heading`].
 //!
 //! Each question also needs at least one source in `citations.json`, under its id. A source has a `work`, a `section`
-//! and an optional `url`. Only the answer's own web page lists the sources.
+//! and an optional `url`. A section of our own manual has a `path` in the repository instead, with its anchor.
+//! Only the answer's own web page lists the sources.
 
 mod column;
 #[cfg(test)]

@@ -93,12 +93,12 @@ fn title(question: &Question, translate: impl Fn(&str) -> String) -> String {
 /// Lists the sources. Their titles stay English, as the works are.
 fn sources(page: &Page, citations: &[Citation]) -> String {
     let mut html = format!(r#"<h2>{}</h2><ul class="sources" lang="en">"#, page.words(phrase!("Sources")));
-    for Citation { work, section, url } in citations {
-        let mut place = escaped(section);
-        if let Some(url) = url {
-            place = format!(r#"<a href="{}">{place}</a>"#, escaped(url));
+    for citation in citations {
+        let mut place = escaped(&citation.section);
+        if let Some(url) = citation.link(page.site.addresses.repository) {
+            place = format!(r#"<a href="{}">{place}</a>"#, escaped(&url));
         }
-        html += &format!("<li>{}: {place}</li>", escaped(work));
+        html += &format!("<li>{}: {place}</li>", escaped(&citation.work));
     }
     html + "</ul>"
 }

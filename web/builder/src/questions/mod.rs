@@ -24,18 +24,26 @@ const FOLDER: &str = "questions";
 /// What the list has in place of a question's id.
 const LIST: &str = "index";
 
+/// Where things will be published, as far as the build knows.
+#[derive(Clone, Copy)]
+pub(crate) struct Addresses<'a> {
+    /// The folder of the front page, with a slash at its end.
+    pub(crate) page: Option<&'a str>,
+    /// The repository, without a slash at its end.
+    pub(crate) repository: Option<&'a str>,
+}
+
 /// What all pages share.
 struct Site<'a> {
     /// English comes first.
     languages: &'a [Language],
-    /// The address at which the front page will be published, if it is known.
-    address: Option<&'a str>,
+    addresses: Addresses<'a>,
     /// The path of the style sheet, from the front page.
     style: String,
 }
 
-/// Adds the pages to the front page in `folder`. With its `address`, which ends with a slash, it adds a sitemap too.
-pub(crate) fn add_questions(root: &Path, folder: &Path, address: Option<&str>) -> Result<()> {
+/// Adds the pages to the front page in `folder`. If its address is known, it adds a sitemap too.
+pub(crate) fn add_questions(root: &Path, folder: &Path, addresses: Addresses) -> Result<()> {
     let languages = read_languages(root)?;
     // The folder of English holds the others.
     for language in &languages {
@@ -43,13 +51,13 @@ pub(crate) fn add_questions(root: &Path, folder: &Path, address: Option<&str>) -
     }
     let css = on_basic_style(root, include_str!("page.css"))?;
     let sheet = write_named(&folder.join(FOLDER), "style", "css", &marked_as_utf8(&css))?;
-    let site = Site { languages: &languages, address, style: format!("{FOLDER}/{sheet}") };
+    let site = Site { languages: &languages, addresses, style: format!("{FOLDER}/{sheet}") };
 
     let pages = all_pages(&site, &read_headings(root)?);
     for (path, html) in &pages {
         write(&folder.join(path), &marked_as_utf8(html))?;
     }
-    if let Some(address) = address {
+    if let Some(address) = addresses.page {
         let paths = pages.iter().map(|(path, _)| path.as_str());
         write(&folder.join("sitemap.xml"), &sitemap(address, paths))?;
     }

@@ -30,7 +30,8 @@ impl Page<'_> {
             policy = policy(),
             title = content.title,
             description = self.plain_words(content.description),
-            published = self.site.address.map(|address| self.published_tags(address)).unwrap_or_default(),
+            published =
+                self.site.addresses.page.map(|address| self.published_tags(address)).unwrap_or_default(),
             up = self.path_to_front(),
             style = self.site.style,
             script = SCRIPT,

@@ -31,7 +31,19 @@ pub(super) struct Question {
 pub(super) struct Citation {
     pub(super) work: String,
     pub(super) section: String,
-    pub(super) url: Option<String>,
+    url: Option<String>,
+    /// For our own manual: the path of the file in the repository, with the section's anchor.
+    path: Option<String>,
+}
+
+impl Citation {
+    /// Returns the address of the section, if it is known.
+    pub(super) fn link(&self, repository: Option<&str>) -> Option<String> {
+        match (repository, &self.path) {
+            (Some(repository), Some(path)) => Some(format!("{repository}/blob/HEAD/{path}")),
+            _ => self.url.clone(),
+        }
+    }
 }
 
 pub(super) struct Lesson {
@@ -92,7 +104,13 @@ fn citations_of(list: &Value) -> Result<Vec<Citation>> {
     let mut citations = Vec::new();
     for item in list.as_array().into_iter().flatten() {
         let url = item["url"].as_str().map(str::to_owned);
-        citations.push(Citation { work: text_of(item, "work")?, section: text_of(item, "section")?, url });
+        let path = item["path"].as_str().map(str::to_owned);
+        citations.push(Citation {
+            work: text_of(item, "work")?,
+            section: text_of(item, "section")?,
+            url,
+            path,
+        });
     }
     ensure!(!citations.is_empty(), "list at least one source under the question's id");
     Ok(citations)

@@ -4,7 +4,7 @@ use std::{env, fs, process};
 use serde_json::{Value, json};
 
 use super::source::{headings_of, read_headings};
-use super::{Site, add_questions, all_pages};
+use super::{Addresses, Site, add_questions, all_pages};
 use crate::files::{files_in, read};
 use crate::html::tags;
 use crate::languages::{Language, read_languages};
@@ -45,12 +45,13 @@ fn page(path: &str, address: Option<&str>) -> String {
     ]));
     let cited = json!([
         { "work": "Paper", "section": "§1 <Start>", "url": "https://example.org/?a&b" },
-        { "work": "Manual", "section": "End" },
+        { "work": "Manual", "section": "End", "path": "manual.md#end" },
     ]);
     let citations = json!({ "why": cited, "who": cited, "signs": cited });
     let headings = headings_of(&file, &citations, &BTreeMap::from([(3, "Third".to_owned())])).unwrap();
     let languages = [Language::english(), Language::parse("de", GERMAN)];
-    let site = Site { languages: &languages, address, style: String::new() };
+    let addresses = Addresses { page: address, repository: None };
+    let site = Site { languages: &languages, addresses, style: String::new() };
     all_pages(&site, &headings).into_iter().find(|(other, _)| other == path).unwrap().1
 }
 
@@ -98,6 +99,28 @@ fn an_answer_names_raft_once_says_what_the_site_is_and_cites_its_sources() {
             "<li>Manual: End</li>",
         ],
     );
+}
+
+#[test]
+fn with_a_repository_each_citation_of_the_manual_links_to_its_heading() {
+    let addresses = Addresses { page: None, repository: Some("https://example.org/me/raft") };
+    let site = Site { languages: &[Language::english()], addresses, style: String::new() };
+    let pages = all_pages(&site, &read_headings(&root()).unwrap());
+    let html: String = pages.into_iter().map(|(_, html)| html).collect();
+    let citations: Vec<&str> = html.split("<li>Mini-Raft’s manual").skip(1).collect();
+    assert!(!citations.is_empty());
+    for rest in citations {
+        let (citation, _) = rest.split_once("</li>").unwrap();
+        let link = tags(citation, "a").pop().expect(citation);
+        let section = citation[link.span.end..].trim_end_matches("</a>");
+        let url = link.attribute("href").unwrap();
+        let path = url.strip_prefix("https://example.org/me/raft/blob/HEAD/").expect(url);
+        let (file, anchor) = path.split_once('#').expect(url);
+        assert_eq!(anchor, section.to_lowercase().replace(' ', "-"));
+        let manual = read(&root().join(file)).unwrap();
+        let heading = format!("# {section}");
+        assert!(manual.lines().any(|line| line.ends_with(&heading)), "{file} has no heading {section:?}");
+    }
 }
 
 #[test]
@@ -170,7 +193,7 @@ fn a_question_that_can_have_no_page_is_refused() {
 fn links_lead_from_the_list_to_every_page_and_the_sitemap_has_them_all() {
     let folder =
         env::temp_dir().canonicalize().unwrap().join(format!("mini-raft-questions-{}", process::id()));
-    add_questions(&root(), &folder, Some(ADDRESS)).unwrap();
+    add_questions(&root(), &folder, Addresses { page: Some(ADDRESS), repository: None }).unwrap();
     let front = folder.join("index.html");
     fs::write(&front, "").unwrap();
     let mut reached = BTreeSet::new();

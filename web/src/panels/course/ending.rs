@@ -6,12 +6,12 @@ use mini_raft_presenter::msg::Unit;
 use mini_raft_presenter::t;
 
 use super::{Subjects, use_open_lesson};
+use crate::browser::repository;
 use crate::state::{Refresh, use_preferences, use_run};
 use crate::ui::{FaqButton, Modal};
 
 const PAPER: &str = "https://raft.github.io/raft.pdf";
 const LAB: &str = "https://pdos.csail.mit.edu/6.824/";
-/// The page does not know where its source is published, so it can only name the file.
 const TOUR: &str = "core/raft/README.md";
 
 /// The dialog. It is open while `prefs.ending_open` is true.
@@ -77,7 +77,7 @@ fn AfterCourse() -> impl IntoView {
                     <span class="note">{t!("Its Figure 2 has the rules on one page.")}</span>
                 </li>
                 <li>
-                    <code translate="no">{TOUR}</code>
+                    {tour()}
                     <span class="note">{t!("A tour of the code that runs these servers. It is in the source of Mini-Raft.")}</span>
                 </li>
                 <li>
@@ -88,4 +88,12 @@ fn AfterCourse() -> impl IntoView {
             <p class="files"><button type="button" on:click=to_list>{t!("All lessons")}</button></p>
         </div>
     }
+}
+
+/// Names the file of the tour, as a link if the page knows its repository.
+fn tour() -> AnyView {
+    let name = view! { <code translate="no">{TOUR}</code> };
+    let Some(repository) = repository() else { return name.into_any() };
+    let address = format!("{repository}/blob/HEAD/{TOUR}");
+    view! { <a href=address target="_blank" rel="noopener">{name}" ↗"</a> }.into_any()
 }

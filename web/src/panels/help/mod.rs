@@ -9,6 +9,7 @@ use mini_raft_presenter::i18n::Phrase;
 use mini_raft_presenter::panels::help::strings::{ABOUT, BASIC_LEGEND, KEYS, LEGEND, TRY};
 use mini_raft_presenter::t;
 
+use crate::browser::repository;
 use crate::state::{ColourTheme, use_preferences, use_shared};
 use crate::ui::{FaqButton, Modal, sentence};
 
@@ -31,6 +32,7 @@ fn Contents() -> impl IntoView {
                 <FaqButton/>
                 <span class="note">{t!("Short answers, most with a run that shows them.")}</span>
             </p>
+            {repository().as_deref().map(repository_links)}
             <Display/>
             <Show when=move || is_laboratory>
                 <h3>{t!("Try this")}</h3>
@@ -53,6 +55,20 @@ fn Contents() -> impl IntoView {
                 </table>
             </details>
         </div>
+    }
+}
+
+fn repository_links(repository: &str) -> impl IntoView + use<> {
+    let source = repository.to_owned();
+    // This section of the README lists the pages of the manual.
+    let manual = format!("{repository}#manual");
+    let issues = format!("{repository}/issues");
+    view! {
+        <p class="help-links">
+            <a href=source target="_blank" rel="noopener">{t!("Source code ↗")}</a>
+            <a href=manual target="_blank" rel="noopener">{t!("Manual ↗")}</a>
+            <a href=issues target="_blank" rel="noopener">{t!("Report a bug ↗")}</a>
+        </p>
     }
 }
 
