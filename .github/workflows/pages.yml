@@ -40,7 +40,9 @@ jobs:
         env:
           MINI_RAFT_PAGE_URL: ${{ steps.site.outputs.url }}
           MINI_RAFT_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
-        run: make build
+        run: |
+          make build
+          grep -q 'data-repository="https' dist/index.html
       - name: Test in Chromium
         env:
           MINI_RAFT_CHROMIUM: /usr/bin/google-chrome

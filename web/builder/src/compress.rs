@@ -23,7 +23,7 @@ pub(crate) fn compress_all(root: &Path, folder: &Path, effort: Effort) -> Result
         Effort::Full => "full",
     };
     let mut compressor = cargo(root);
-    compressor.args(["run", "--quiet", "--locked", "--manifest-path", "web/builder/compressor/Cargo.toml"]);
+    compressor.args(["run", "--locked", "--manifest-path", "web/builder/compressor/Cargo.toml"]);
     compressor.arg("--target-dir").arg(target_folder(root)?.join("tool"));
     compressor.args(["--", effort]).args(files);
     println!("compressing the page");
