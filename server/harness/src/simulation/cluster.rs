@@ -26,7 +26,7 @@ pub(super) use self::console::{Console, Shutdown};
 use super::addresses::{authority_of, machine_of};
 use super::disk::{DiskMoment, Loss, MemoryDisk};
 use super::event_log::EventLog;
-use super::fault::{CLIENTS, OLD_DISK, SimulatedFault};
+use super::fault::{CLIENTS, OLD_DISK, REMOUNTED_DISK, SimulatedFault};
 use super::flags::{Flags, Tuning};
 use super::machine::{DiskSpeed, Hardware, Processor, SimulatedProcess};
 use super::network::{Disturbance, Listening, MachineId, MemoryNetwork, RECORDER};
@@ -185,6 +185,8 @@ enum Later {
     PrepareRestore(usize, u64),
     /// Gives a node the copy of its disk. The second number is the time until it starts, in milliseconds.
     Restore(usize, u64),
+    /// Restarts a node with the disk that it has lost.
+    Remount(usize),
 }
 
 impl SimulatedCluster {
@@ -312,6 +314,16 @@ impl SimulatedCluster {
                     self.schedule_in(wait_ms, Later::Restore(node, for_ms));
                 } else {
                     self.carry_out(Later::Restore(node, for_ms));
+                }
+            }
+            Later::Remount(node) => {
+                if let Some(disk) = self.nodes[node].copy.take()
+                    && self.is_up(node)
+                {
+                    self.end_process(node);
+                    self.nodes[node].disk = disk;
+                    *self.struck.entry(REMOUNTED_DISK).or_default() += 1;
+                    self.schedule_in(1, Later::Start(node));
                 }
             }
             // The node is killed, and later starts from an old copy of its disk, which its peers may refuse.
@@ -458,7 +470,7 @@ impl SimulatedCluster {
         for later in waiting.into_values() {
             match later {
                 Later::ScheduledFault(_) | Later::RepairLinks(..) | Later::Reset { .. } => {}
-                Later::PrepareRestore(..) | Later::Restore(..) => {}
+                Later::PrepareRestore(..) | Later::Restore(..) | Later::Remount(_) => {}
                 later => self.schedule_in(0, later),
             }
         }

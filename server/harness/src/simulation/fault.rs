@@ -10,6 +10,8 @@ pub const CLIENTS: usize = 1000;
 
 /// The name of [`SimulatedFault::Restore`] in reports.
 pub(super) const OLD_DISK: &str = "old disk";
+/// The name in reports for a disk that comes back after [`SimulatedFault::Wipe`].
+pub(super) const REMOUNTED_DISK: &str = "remounted disk";
 /// The name of [`SimulatedFault::Power`] in reports.
 pub(super) const POWER: &str = "power failure";
 /// The name of [`SimulatedFault::Crash`] in reports.
@@ -131,6 +133,8 @@ pub enum SimulatedFault {
     /// The node loses its data directory, and starts again with the same flags.
     Wipe {
         node: usize,
+        /// If the disk was only not mounted: how long the node runs without it, before it restarts with it.
+        remount_after_ms: Option<u64>,
         /// How long it does not run.
         for_ms: u64,
     },
@@ -264,8 +268,12 @@ impl fmt::Display for SimulatedFault {
             SimulatedFault::ClockJump { node, by_ms } => {
                 write!(f, "the clock of node-{node} jumps {by_ms} ms ahead")
             }
-            SimulatedFault::Wipe { node, for_ms } => {
-                write!(f, "node-{node} loses its disk, and starts {for_ms} ms later")
+            SimulatedFault::Wipe { node, remount_after_ms, for_ms } => {
+                write!(f, "node-{node} loses its disk, and starts {for_ms} ms later")?;
+                if let Some(ms) = remount_after_ms {
+                    write!(f, "; after another {ms} ms it restarts with that disk")?;
+                }
+                Ok(())
             }
             SimulatedFault::Restore { node, age_ms, for_ms } => {
                 write!(f, "the disk of node-{node} is copied; {age_ms} ms later the node is killed, ")?;

@@ -151,6 +151,7 @@ impl SimulationPlan {
                 faults::draw_crash_storm(self.faulty_ms, self.machines, &mut fault_rng)
             }
         };
+        faults::draw_remounts(&mut self.strikes, &mut Rng::stream(self.seed, streams::REMOUNT));
         let mut stall_rng = Rng::stream(self.seed, streams::STALL);
         // An old copy is refused for certain only while all nodes hear each other.
         if stall_rng.chance(0.35) && !self.has_fault(|fault| matches!(fault, SimulatedFault::Restore { .. }))

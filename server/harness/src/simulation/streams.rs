@@ -10,6 +10,7 @@ pub(super) const JOBS: u64 = 4;
 pub(super) const STALL: u64 = 5;
 pub(super) const RECOVERY: u64 = 6;
 pub(super) const COPY: u64 = 7;
+pub(super) const REMOUNT: u64 = 8;
 /// The other watchers have the following numbers.
 pub(super) const FIRST_WATCHER: u64 = 100;
 pub(super) const OPERATOR: u64 = 200;

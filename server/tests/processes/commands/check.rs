@@ -5,6 +5,7 @@ use std::sync::Arc;
 use mini_raft_core::replay::Reader;
 use mini_raft_core::run::Run;
 use mini_raft_core::time::Micros;
+use mini_raft_harness::simulation::fault::SimulatedFault;
 use mini_raft_harness::simulation::plan::SimulationPlan;
 use mini_raft_tests::reference_checker;
 use mini_raft_tests::short_or_full;
@@ -41,13 +42,27 @@ fn clusters_of_real_nodes_are_played() {
     assert_eq!(run(&["check", "--server", "--random"]).status.code(), Some(2));
 }
 
+/// The leader must forget what the temporary directory acknowledged, or the node never catches up.
+#[test]
+fn a_simulated_node_starts_once_without_its_disk() {
+    let remounts = |fault: &SimulatedFault| {
+        matches!(fault, SimulatedFault::Wipe { remount_after_ms: Some(2_000..), .. })
+    };
+    let seed = seed_where(|plan| plan.strikes.len() == 1 && plan.has_fault(remounts));
+    let (code, report) = json(&["check", "--server", "--seeds", &seed]);
+    assert_eq!((code, &report["faults"]["remounted disk"]), (Some(0), &1.into()), "{report}");
+}
+
 /// The seed of a short run whose faults are all of this kind. It follows from the plans, whatever the nodes do. The
 /// feeds of that run have their full size, so its recording has no gaps.
 fn seed_with_only(fault: &str) -> String {
+    seed_where(|plan| !plan.strikes.is_empty() && !plan.has_fault(|other| other.name() != fault))
+}
+
+fn seed_where(has_its_faults: impl Fn(&SimulationPlan) -> bool) -> String {
     let is_such = |plan: &SimulationPlan| {
         let is_cheap = plan.faulty_ms < 12_000 && plan.value_bytes < 10_000 && plan.nodes == 3;
-        let has_it = !plan.strikes.is_empty() && !plan.has_fault(|other| other.name() != fault);
-        is_cheap && has_it && !plan.is_recorded && !plan.has_jobs && !plan.botches_recovery
+        is_cheap && has_its_faults(plan) && !plan.is_recorded && !plan.has_jobs && !plan.botches_recovery
     };
     (0..).map(SimulationPlan::draw).find(is_such).expect("seeds never end").seed.to_string()
 }

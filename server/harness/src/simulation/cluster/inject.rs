@@ -131,8 +131,12 @@ impl SimulatedCluster {
                     process.pause_for(by_ms);
                 }
             }
-            SimulatedFault::Wipe { node, for_ms } => {
+            SimulatedFault::Wipe { node, remount_after_ms, for_ms } => {
                 self.end_process(node);
+                if let Some(after_ms) = remount_after_ms {
+                    self.nodes[node].copy = Some(self.nodes[node].disk.after_kill());
+                    self.schedule_in(for_ms + after_ms, Later::Remount(node));
+                }
                 self.nodes[node].lose_disk();
                 self.schedule_in(for_ms, Later::Start(node));
             }

@@ -163,6 +163,18 @@ pub(super) fn draw_stall(faulty_ms: u64, rng: &mut Rng) -> ScheduledFault {
     ScheduledFault { at_ms: rng.between(STARTUP_MS, faulty_ms - for_ms), fault }
 }
 
+/// Lets half of the lost disks come back. In a cluster that is still starting, the others may know only the second disk.
+pub(super) fn draw_remounts(strikes: &mut [ScheduledFault], rng: &mut Rng) {
+    for strike in strikes {
+        if let SimulatedFault::Wipe { remount_after_ms, .. } = &mut strike.fault
+            && strike.at_ms >= STARTUP_MS
+            && rng.chance(0.5)
+        {
+            *remount_after_ms = Some(rng.between(300, 4000));
+        }
+    }
+}
+
 /// Draws the faults that follow this one.
 fn draw_follow_ups(
     kind: SimulatedFaultKind,
@@ -284,7 +296,7 @@ fn draw_fault(kind: SimulatedFaultKind, node: usize, nodes: usize, rng: &mut Rng
             SimulatedFault::Clock { node, rate: *pick(rng, &[500, 900, 990, 1010, 1100, 2000]), for_ms }
         }
         SimulatedFaultKind::ClockJump => SimulatedFault::ClockJump { node, by_ms: for_ms * 4 },
-        SimulatedFaultKind::Wipe => SimulatedFault::Wipe { node, for_ms },
+        SimulatedFaultKind::Wipe => SimulatedFault::Wipe { node, remount_after_ms: None, for_ms },
         SimulatedFaultKind::Restore => {
             SimulatedFault::Restore { node, age_ms: rng.between(500, 6000), for_ms }
         }
