@@ -34,6 +34,7 @@ mod partitions;
 mod pauses;
 mod peers;
 mod quota;
+mod remounted_disks;
 mod requests;
 mod shutdown;
 #[cfg(target_os = "linux")]

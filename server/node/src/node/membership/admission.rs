@@ -82,6 +82,10 @@ impl Coordinator {
         let Applicant { id, ref authority, disk, .. } = *applicant;
         let seen = self.check_join(status, id, authority).await?;
         let first = first_addresses(&self.membership, &status.members(), id).await?;
+        if status.voters.contains(&id) {
+            self.call_back(applicant).await?;
+            self.confirm_commits().await?;
+        }
         self.call_back(applicant).await?;
         let mut book = self.next_book(status, applicant, &seen, first);
         retire(&mut book, id, applicant, &seen);
@@ -92,6 +96,14 @@ impl Coordinator {
             Address { authority: authority.clone(), since: book.version, disk: Some(disk), joining };
         book.nodes.insert(id, address);
         self.commit(&book).await
+    }
+
+    /// Commits the current book again, which changes nothing, to see that the cluster can do without a voter's former
+    /// disk. Otherwise, the book that retires this disk would wait in the log. If the disk was only not mounted, it would
+    /// come back, commit that book and the writes after it, and then be refused.
+    async fn confirm_commits(&self) -> Result<(), ChangeError> {
+        let unchanged = self.addresses().book().encode();
+        self.node.write(unchanged).await.map(drop).map_err(ChangeError::BookNotCommitted)
     }
 
     /// Refuses a node that cannot join, or else returns the disks that the members have seen.
