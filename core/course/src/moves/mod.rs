@@ -72,6 +72,8 @@ pub enum Refusal {
     NotReached(NodeId),
     /// The follower has the entry, or the leader does not.
     NothingToCopy,
+    /// This learner gets no entries until its leader has committed in its term.
+    LearnerWaits(NodeId),
     /// The message does not wait, or none does.
     NotWaiting,
     /// The simulator refuses a command, for this reason.
@@ -159,9 +161,16 @@ impl Trial {
     /// instead.
     fn make_copy(&mut self, to: NodeId, up_to: Index) -> Result<(), Refusal> {
         let world = self.run.world();
-        let leader = leader_for(world, to)?.id();
+        let node = leader_for(world, to)?;
+        let leader = node.id();
         if term_of(world, to) <= term_of(world, leader) {
-            return self.copy(leader, &[(to, up_to)]);
+            let has_committed = node.log().term_at(node.commit_index()) == Some(node.current_term());
+            let is_learner =
+                node.configuration().learners().contains(&to) && !node.configuration().is_voter(to);
+            return match self.copy(leader, &[(to, up_to)]) {
+                Err(Refusal::TooLong) if is_learner && !has_committed => Err(Refusal::LearnerWaits(to)),
+                result => result,
+            };
         }
         // The server will refuse, so the move ends when the leader has stepped down.
         self.perform(heartbeat(world, leader), &|trial| {

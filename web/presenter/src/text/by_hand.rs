@@ -93,6 +93,9 @@ pub(crate) fn refusal(refusal: Refusal) -> String {
         Refusal::NotLeader(node) => tr!("{node} is not a leader, so it cannot add entries."),
         Refusal::NotReached(node) => tr!("No leader reaches {node}."),
         Refusal::NothingToCopy => tr!("The leader has no new entry for that index."),
+        Refusal::LearnerWaits(node) => tr!(
+            "{node} is a learner. It gets entries once the leader has committed an entry of its own term."
+        ),
         Refusal::NotWaiting => tr!("That message is not waiting."),
         Refusal::Impossible(why) => full_stop(&capital(of_command(&why))),
         Refusal::TooLong => tr!("That is too much for one move. Take a smaller step, or let it run."),

@@ -2,7 +2,7 @@
 
 use mini_raft_core::raft::Index;
 use mini_raft_course::authoring::LessonForm;
-use mini_raft_course::moves::Move;
+use mini_raft_course::moves::{Move, Refusal};
 
 use super::by_hand::{after, caption, make, opened};
 use super::lectures::{append, choose, deliver, deliver_all, marks, send, signs, waiting};
@@ -84,6 +84,17 @@ fn a_read_has_a_count() {
     );
     assert!(deliver(&mut session, "S3 → S1").ends_with("It answers the read now."));
     assert_eq!((values(&session, 2).as_str(), waiting(&session, "S1 → c1").len()), ("3 of 5 voters", 1));
+}
+
+#[test]
+fn a_learner_waits_for_the_first_commit_of_a_new_leader() {
+    let mut session = with_learner();
+    make(&mut session, "lead 2");
+    let index = session.stage().nodes[1].last_index;
+    let too_early = Move::Copy { to: NodeId(4), up_to: Index(index) };
+    assert_eq!(too_early.commands(session.run().present()), Err(Refusal::LearnerWaits(NodeId(4))));
+    make(&mut session, &format!("copy 1 {index}, copy 3 {index}, copy 5 {index}"));
+    assert_eq!(session.stage().nodes[4].last_index, index);
 }
 
 #[test]

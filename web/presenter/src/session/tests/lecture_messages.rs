@@ -75,7 +75,7 @@ fn the_refusal_of_an_old_leader_does_not_blame_the_log() {
 /// The heartbeat of a read has a later round, which the refusal does not repeat.
 #[test]
 fn the_refusal_of_an_old_leaders_read_does_not_blame_the_log() {
-    let mut session = typed("1/1/1");
+    let mut session = typed("1 1/1 1/1 1");
     make(&mut session, "lead 1, copy 2 3");
     send(&mut session, Op::Get { key: "k".into() }, Some(0));
     deliver(&mut session, "c1 → S1");

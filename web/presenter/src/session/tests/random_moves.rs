@@ -378,6 +378,13 @@ fn check_sent(made: Made, before: &World, events: &[Event], after: &World, round
         if request.round > rounds[message.from.0 as usize] {
             continue;
         }
+        // A learner gets no entries until the leader has committed in its term.
+        let leader = after.machine(message.from).and_then(Machine::node).expect("it runs");
+        let has_committed = leader.log().term_at(request.leader_commit) == Some(message.term);
+        if !has_committed && !leader.configuration().is_voter(message.to) {
+            assert!(request.entries.is_empty(), "{message:?}");
+            continue;
+        }
         let shown = |world| {
             let mark = next_indexes(world, made).into_iter().find(|it| it.node == message.to.0)?;
             assert!(
@@ -496,6 +503,10 @@ fn is_true(refusal: &Refusal, wanted: &Move, world: &World) -> bool {
         (Move::Copy { to, .. }, Refusal::NotReached(_)) => source(world, *to).is_none(),
         (Move::Copy { to, up_to }, Refusal::NothingToCopy) => source(world, *to).is_some_and(|at| {
             all[at].log.get(..up_to.0 as usize).is_none_or(|it| of(to).log.starts_with(it))
+        }),
+        (Move::Copy { to, .. }, Refusal::LearnerWaits(_)) => source(world, *to).is_some_and(|at| {
+            let leader = &all[at];
+            to.0 as usize >= voters(world) && !leader.log[..leader.commit].contains(&leader.term)
         }),
         (Move::Faults(commands), Refusal::Impossible(_)) => match &commands[0] {
             Command::Crash { node: Target::Node(node) } => of(node).role.is_none(),
