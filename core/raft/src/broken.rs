@@ -137,6 +137,13 @@ impl<R: Rules> Node<R> {
         index <= self.commit_index || index < first_of_term
     }
 
+    /// Without one of these rules for changes of the members: a new leader sends entries to learners before it has
+    /// committed in its term. The released counterexamples of these rules, and links to them, depend on those messages.
+    pub(crate) fn broken_sends_to_learners_at_once(&self) -> bool {
+        let rules = [Rule::ChangeAfterOwnTermCommit, Rule::OneChangeAtATime, Rule::ConfigurationRollsBack];
+        rules.into_iter().any(|rule| !self.rules.keeps(rule))
+    }
+
     /// Without [`Rule::SnapshotCarriesConfiguration`]: a snapshot falls back to the configuration in the settings, as
     /// if the members had never changed.
     #[cold]

@@ -204,7 +204,9 @@ impl<R: Rules> Node<R> {
     /// a majority of the voters has an entry of this term, one of them can win without the learner.
     fn sends_only_heartbeats_to(&self, to: NodeId) -> bool {
         let Role::Leader(leader) = &self.role else { return false };
-        self.commit_index < leader.first_of_term && !self.quorum_configuration().is_voter(to)
+        self.commit_index < leader.first_of_term
+            && !self.quorum_configuration().is_voter(to)
+            && !self.broken_sends_to_learners_at_once()
     }
 
     /// Sends the heartbeats that are due. A message with entries counts as one.

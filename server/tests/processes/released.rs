@@ -154,14 +154,22 @@ fn links_open_with_all_their_steps_and_play() {
         let (links, scenarios) = (read("links.txt"), read("links-scenarios.jsonl"));
         let packed: Vec<&str> = links.lines().filter(|address| address.starts_with("#s=1.")).collect();
         assert!(!packed.is_empty() && packed.len() == scenarios.lines().count());
-        for (address, scenario) in packed.into_iter().zip(scenarios.lines()) {
+        for (line, (address, scenario)) in (1..).zip(packed.into_iter().zip(scenarios.lines())) {
             let letters =
                 address.strip_prefix("#s=").and_then(|rest| rest.split('&').next()).expect("a link");
             let opened = link::from_link(letters).unwrap_or_else(|fault| panic!("{address}: {fault}"));
             assert_eq!(opened, Scenario::from_json(scenario).expect("a scenario of version 1"));
             let report = play(&opened, |_| {});
-            // In this link, the first write comes before there is a leader. Its own version skips that step too.
-            let skipped = usize::from(version.ends_with("f528bdad"));
+            // The link's own version skips these steps too.
+            let skipped = if version.ends_with("f528bdad") {
+                // The first write comes before there is a leader.
+                1
+            } else if version.ends_with("ef1546f4") && matches!(line, 2 | 3) {
+                // The run here lacks the writes that `demo=` stands for, so it misses a message and a leader.
+                2
+            } else {
+                0
+            };
             assert!(report.ok() && report.skipped.len() == skipped, "{address}: {:?}", report.failures());
         }
     }
