@@ -43,7 +43,7 @@ const PARTS_OF_PLAY = [
   { name: "stage", selector: ".stage" },
   { name: "badge", selector: "[data-picture=count]", isSmall: true },
   { name: "tag", selector: "[data-picture=tag]", isSmall: true },
-  { name: "note", selector: ".simple-remark", isSmall: true },
+  { name: "note", selector: ".log-remark", isSmall: true },
   { name: "caption", selector: ".caption" },
 ];
 const CARD = { name: "card", selector: ".card.lesson" };

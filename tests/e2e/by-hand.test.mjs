@@ -15,7 +15,7 @@ const says = (page, words) => page.locator(".caption").getByText(words).waitFor(
 function logsAre(page, expected) {
   return eventually(page, `the logs ${expected}`, (expected) => {
     const terms = (row) => [...row.querySelectorAll("[data-log]")].map((entry) => entry.dataset.term).join("");
-    return [...document.querySelectorAll(".simple-row")].map(terms).join("/") === expected;
+    return [...document.querySelectorAll(".log-row")].map(terms).join("/") === expected;
   }, expected);
 }
 

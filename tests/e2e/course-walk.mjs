@@ -50,7 +50,7 @@ function lookAtSmallWindow() {
   const name = (it) => `${it.getAttribute("class") ?? it.localName} “${it.textContent.slice(0, 24)}”`;
   const root = document.documentElement;
   if (root.scrollWidth > innerWidth) faults.push("the page scrolls sideways");
-  for (const box of all(".beside, .simple-sidebar, .simple-scroll, .lesson-body, .lesson-say, .lesson-now")) {
+  for (const box of all(".beside, .logs-column, .log-scroll, .lesson-body, .lesson-say, .lesson-now")) {
     if (getComputedStyle(box).overflowY !== "visible" && box.scrollHeight > box.clientHeight + 3) faults.push(`${name(box)} hides its end`);
   }
 
@@ -63,7 +63,7 @@ function lookAtSmallWindow() {
   const pinned = ".card > footer > button, .foot button:not(li > *)";
   const words = ".caption p, .experiment, .notice, .faq-answer > p, .card h2, .lesson-say, .lesson-list > li, .lesson-question label, .lesson-status button";
   const scrolled = scrollY;
-  for (const part of all(`${pinned}, ${words}, .node-body, .stage-actions > button, .simple-row > .simple-name`)) {
+  for (const part of all(`${pinned}, ${words}, .node-body, .stage-actions > button, .log-row > .log-name`)) {
     // What is pinned must be in sight at the top of the page. A reader scrolls to the rest.
     const { y, height } = part.getBoundingClientRect();
     scrollTo(0, part.matches(pinned) && !isTiny ? 0 : scrollY + y - Math.max(0, (innerHeight - height) / 4));

@@ -9,7 +9,7 @@ const PHONE = { viewport: { width: 360, height: 640 }, hasTouch: true, firstVisi
 pageTest("The words below the logs say once that a server has lost its disk", { reducedMotion: "reduce" }, async ({ page }) => {
   await page.evaluate(() => (location.hash = "faq=wiped-disk&t=750000"));
   await page.locator(".stage-note").getByText("lost its disk").waitFor();
-  await eventually(page, "no remark", () => document.querySelector(".simple-remark").textContent.trim() === "");
+  await eventually(page, "no remark", () => document.querySelector(".log-remark").textContent.trim() === "");
 });
 
 pageTest("After Try it yourself, a phone can add and remove a server as the answer did", PHONE, async ({ page }) => {
@@ -93,7 +93,7 @@ pageTest("The search admits a miss, and Enter opens only what fits", PHONE, asyn
 
 pageTest("A phone shows an answer's first sentence below the tallest pictures", PHONE, async ({ page }) => {
   const tallest = [
-    ["figure-8&t=78000", "Figure 8", ".simple-below .entry"],
+    ["figure-8&t=78000", "Figure 8", ".log-below .entry"],
     ["commit-then-crash&t=323000", "commits and dies", ".has-reason #faq-question"],
     ["clocks&t=2892000", "clocks", ".has-reason #faq-question"],
     ["log-replication&t=104000", "log replication", "[data-marks=true]"],

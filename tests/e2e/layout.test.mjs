@@ -91,7 +91,7 @@ pageTest("The rows of the logs stay in place when entries are replaced", { viewp
   const topsAt = async (us) => {
     await openPage(`#s=replicate_figure7_logs_converge&t=${us}&view=play`);
     await page.locator(`[data-clock][data-time-us="${us}"]`).waitFor();
-    return page.locator(".simple-row").evaluateAll((rows) => rows.map((row) => Math.round(row.getBoundingClientRect().top)));
+    return page.locator(".log-row").evaluateAll((rows) => rows.map((row) => Math.round(row.getBoundingClientRect().top)));
   };
   assert.deepEqual(await topsAt(1_000), await topsAt(375_000));
   await page.locator('[data-look="removed"]').first().waitFor();
@@ -156,7 +156,7 @@ pageTest("Words follow the browser's font size", { ...STILL, viewport: LAPTOP },
   const browser = await context.newCDPSession(page);
   await browser.send("Page.setFontSizes", { fontSizes: { standard: 32 } });
   assert.deepEqual(await faultsOfViews(page), []);
-  for (const part of [".lesson-say", ".lesson-list", ".lesson-next", ".views a", ".simple-row > .simple-name"]) {
+  for (const part of [".lesson-say", ".lesson-list", ".lesson-next", ".views a", ".log-row > .log-name"]) {
     const size = await page.locator(part).first().evaluate((words) => parseFloat(getComputedStyle(words).fontSize));
     assert.ok(size >= 22, `${part} has ${size} px`);
   }

@@ -8,7 +8,7 @@ import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 /** Waits until the logs have this many columns, all of them in view. */
 function logsAreSeen(page, columns) {
   return eventually(page, `${columns} columns are seen whole`, (columns) => {
-    const room = document.querySelector(".simple-scroll").getBoundingClientRect();
+    const room = document.querySelector(".log-scroll").getBoundingClientRect();
     const cells = [...document.querySelectorAll("[data-log]")].map((cell) => cell.getBoundingClientRect());
     const isSeen = ({ left, right, top, bottom }) =>
       left >= room.left && right <= room.right && top >= room.top && bottom <= Math.min(room.bottom, innerHeight);
@@ -88,7 +88,7 @@ pageTest("The embed code opens the run paused at the same moment, with the compl
   await page.setViewportSize({ width: 800, height: Number(height) });
   await openPage(new URL(source.replaceAll("&amp;", "&")).hash);
   await page.reload();
-  await page.locator(".simple-logs").waitFor();
+  await page.locator(".logs").waitFor();
   await paused(page);
   assert.equal(await time(page), at);
   await logsAreSeen(page, columns);

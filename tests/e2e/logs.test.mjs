@@ -9,11 +9,11 @@ const LAPTOP = { viewport: { width: 1366, height: 650 } };
 const PHONE = { viewport: { width: 360, height: 640 }, hasTouch: true };
 const LONG_RUN = "#s=default&t=12000000";
 
-const unfolded = (page, entry) => page.locator(`.simple-row > [data-log="${entry}"]`);
+const unfolded = (page, entry) => page.locator(`.log-row > [data-log="${entry}"]`);
 
 /** Returns the words that are cut off, or "scrolls". */
 function cutOff(page) {
-  return page.locator(".simple-scroll").evaluate((strip) => {
+  return page.locator(".log-scroll").evaluate((strip) => {
     const parts = [strip, ...strip.querySelectorAll(".upper-line, .lower-line, .snapshot")];
     return parts.filter((part) => part.scrollWidth > part.clientWidth + 1).map((part) => (part === strip ? "scrolls" : part.textContent));
   });
@@ -68,7 +68,7 @@ for (const view of ["play", "laboratory"]) {
 
 pageTest("A tap opens a fold", { ...PHONE, fragment: `${LONG_RUN}&view=play` }, async ({ page }) => {
   await page.getByRole("gridcell", { name: /^entries 1 to \d+ of node-0/ }).tap();
-  await page.locator('.simple-row > [data-selected="true"]').waitFor();
+  await page.locator('.log-row > [data-selected="true"]').waitFor();
   assert.deepEqual(await cutOff(page), []);
 });
 
@@ -94,11 +94,11 @@ pageTest("The entry under the mouse stays in place while the logs grow, until th
 
 for (const [screen, options, view] of [["Play", LAPTOP, "play"], ["the laboratory", LAPTOP, "laboratory"], ["a phone", PHONE, "play"]]) {
   pageTest(`Compared entries move no row in ${screen}`, { ...options, fragment: `#s=replicate_fast_backtrack&t=1066000&view=${view}` }, async ({ page }) => {
-    await page.locator(".folded .simple-below").first().waitFor();
-    const places = () => page.locator(".simple-row > :is(.simple-name, .fold)").evaluateAll((cells) => cells.map((cell) => cell.getBoundingClientRect().toJSON()));
+    await page.locator(".folded .log-below").first().waitFor();
+    const places = () => page.locator(".log-row > :is(.log-name, .fold)").evaluateAll((cells) => cells.map((cell) => cell.getBoundingClientRect().toJSON()));
     await frame(page);
     const withCompared = await places();
-    await page.locator(".simple-below").evaluateAll((lines) => {
+    await page.locator(".log-below").evaluateAll((lines) => {
       for (const line of lines) {
         line.parentElement.classList.remove("has-compared");
         line.remove();
@@ -115,7 +115,7 @@ for (const [screen, options, view] of [["Play", LAPTOP, "play"], ["the laborator
 pageTest("Long labels do not push the first entry under the names", { ...LAPTOP, fragment: "#s=persist_unsynced_tail_lost&t=1146000&view=play" }, async ({ page }) => {
   await page.locator('[data-log="node-0:4"]').waitFor();
   await page.waitForFunction(() => {
-    const strip = document.querySelector(".simple-scroll");
+    const strip = document.querySelector(".log-scroll");
     return strip.scrollWidth <= strip.clientWidth + 1;
   });
 });
@@ -161,15 +161,15 @@ pageTest("A log that has scrolled out of sight leaves dots beside its name", LAP
   await page.locator('[data-log="node-0:31"]').click();
   await unfolded(page, "node-0:31").waitFor();
   await frame(page);
-  const row = page.locator(".simple-row").last();
+  const row = page.locator(".log-row").last();
   await row.evaluate((row) => scrollBy(0, row.getBoundingClientRect().top - innerHeight / 2));
-  const name = await row.locator(".simple-name").boundingBox();
+  const name = await row.locator(".log-name").boundingBox();
   const fold = await row.locator(".fold").boundingBox();
   assert.ok(fold.x + fold.width < name.x + name.width, "the only fold of node-8 is out of sight");
 
   const clip = { ...name, x: name.x + name.width, width: 60 };
   const withDots = await page.screenshot({ clip });
-  await row.locator(".simple-earlier").evaluate((dots) => dots.remove());
+  await row.locator(".log-earlier").evaluate((dots) => dots.remove());
   const withoutDots = await page.screenshot({ clip });
   assert.ok(!withDots.equals(withoutDots));
 });

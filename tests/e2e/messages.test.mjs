@@ -27,7 +27,7 @@ for (const [screen, viewport, view] of [
     assert.ok(await isInSight(page.getByText("both have entry 80 of t3")));
     assert.equal(await page.locator('dt:has-text("prev_log_index") + dd').textContent(), "80");
 
-    const rows = page.locator(".simple-row");
+    const rows = page.locator(".log-row");
     assert.equal(await rows.nth(1).locator(".must-match").textContent(), "t3?");
     assert.equal(await rows.nth(2).locator(".carried").count(), 1);
     const card = page.getByRole("region", { name: "Selected message" });

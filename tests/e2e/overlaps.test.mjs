@@ -105,7 +105,7 @@ for (const [name, { fragment = "#view=play", ...screen }] of sweep(Object.entrie
 
 /** Runs in the page. Returns the places of all that must stay where it is when another tab opens. */
 function places() {
-  return [...document.querySelectorAll(".ring, .logs, .requests, .side, [role=tab]")].map((it) => it.getBoundingClientRect().toJSON());
+  return [...document.querySelectorAll(".ring, .logs.in-laboratory, .requests, .side, [role=tab]")].map((it) => it.getBoundingClientRect().toJSON());
 }
 
 for (const viewport of [{ width: 1280, height: 650 }, { width: 1180, height: 700 }]) {

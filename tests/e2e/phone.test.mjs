@@ -46,7 +46,7 @@ pageTest("Play is one screen, and its form and controls wait behind buttons", { 
   for (const slider of ["Speed", "Moment"]) assert.ok(await isInSight(page.getByRole("slider", { name: slider })), slider);
   await button(page, "Send …").tap();
   await page.getByRole("textbox", { name: "Value" }).fill("Bergen");
-  assert.ok(await isInSight(page.locator(".simple-row").last()), "the form covers the logs");
+  assert.ok(await isInSight(page.locator(".log-row").last()), "the form covers the logs");
   await button(page, "Send").tap();
   await button(page, "Send").waitFor({ state: "hidden" });
   await play(page);
@@ -125,7 +125,7 @@ pageTest("A solved task says so wherever the page is scrolled to", { ...PHONE, v
 
 pageTest("A lease takes the room of the logs, and its words stand clear of its bars", { ...PHONE, fragment: "#lesson=11.4" }, async ({ page }) => {
   await page.locator(".lease-key").waitFor();
-  assert.ok(await page.locator(".simple-logs").isHidden());
+  assert.ok(await page.locator(".logs").isHidden());
   const rows = await page.locator(".lease > *").evaluateAll((all) => all.map((row) => row.getBoundingClientRect().toJSON()));
   assert.equal(rows.length, 7);
   assert.ok(rows.slice(1).every((row, above) => row.top >= rows[above].bottom));
@@ -133,9 +133,9 @@ pageTest("A lease takes the room of the logs, and its words stand clear of its b
 
 pageTest("A phone held sideways has the arrangement of a laptop", { ...PHONE, viewport: { width: 667, height: 375 }, fragment: "#lesson=5.2" }, async ({ page }) => {
   await eventually(page, "the logs are beside the stage, and the words below it", () => {
-    const [ring, logs, words] = [".ring", ".simple-logs", ".lesson-say"].map((it) => document.querySelector(it)?.getBoundingClientRect());
+    const [ring, logs, words] = [".ring", ".logs", ".lesson-say"].map((it) => document.querySelector(it)?.getBoundingClientRect());
     return words && logs.left >= ring.right && words.top >= ring.bottom;
   });
   assert.ok(await isInSight(page.locator(".lesson-next")));
-  assert.ok(await isInSight(page.locator(".simple-row > .simple-name").nth(4)), "the last log");
+  assert.ok(await isInSight(page.locator(".log-row > .log-name").nth(4)), "the last log");
 });

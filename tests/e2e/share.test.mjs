@@ -293,7 +293,7 @@ pageTest("An embedded page shows only the chosen panels, and plays at once", AFT
   await openPage(new URL(source).hash);
   await page.reload();
   await page.locator(".stage").waitFor();
-  await page.locator(".simple-logs").waitFor();
+  await page.locator(".logs").waitFor();
   assert.equal(await page.locator(".side").isVisible(), false);
   assert.equal(await page.locator(".brand").isVisible(), false);
   const since = await time(page);

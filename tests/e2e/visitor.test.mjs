@@ -23,7 +23,7 @@ pageTest("Writes to an isolated leader keep their order, and are named once they
   await skipTo(page, 4000);
   const writes = (await log(page, old.name)).flatMap(({ text }) => text.match(/n = \d/) ?? []);
   assert.deepEqual(writes, ["n = 1", "n = 2", "n = 3"]);
-  await page.locator(".simple-key").getByText("the logs differ").waitFor();
+  await page.locator(".log-legend").getByText("the logs differ").waitFor();
   const reason = page.getByText("has entries in conflict");
   assert.equal(await reason.isVisible(), false);
   await page.getByRole("button", { name: "Guarantees kept" }).click();

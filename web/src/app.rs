@@ -26,6 +26,7 @@ use crate::panels::help::Help;
 use crate::panels::intro::{Intro, use_description};
 use crate::panels::lesson::{Lesson, SkipToLesson, UnsentAnswer};
 use crate::panels::logs::Logs;
+use crate::panels::logs_column::LogsColumn;
 use crate::panels::message_log::{Findings, Line, MessageLogSide};
 use crate::panels::notice::Notice;
 use crate::panels::odds::Odds;
@@ -35,10 +36,9 @@ use crate::panels::scenarios::Scenarios;
 use crate::panels::share::Share;
 use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
-use crate::panels::simple_sidebar::SimpleSidebar;
 use crate::panels::speech::Speech;
 use crate::panels::stage::{Footer, Stage};
-use crate::panels::state_machines::{RequestForm, SimpleData};
+use crate::panels::state_machines::{RequestForm, ServerData};
 use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
 use crate::panels::typed_logs::TypedLogs;
@@ -235,9 +235,9 @@ fn Run(description: Memo<String>) -> impl IntoView {
             <Stage/>
             <div class="words">{words}<Intro description/></div>
             <div class="beside" inert=move || figure.get().is_some()>
-                <Show when=is_laboratory fallback=SimpleSidebar>
+                <Show when=is_laboratory fallback=LogsColumn>
                     <InEnglish><Logs/></InEnglish>
-                    <Show when=move || !shared.shows_message_log() && !is_embedded.get()><SimpleData/></Show>
+                    <Show when=move || !shared.shows_message_log() && !is_embedded.get()><ServerData/></Show>
                     <Footer/>
                     <Show when=move || shared.shows_message_log() fallback=Sidebar><MessageLogSide/></Show>
                 </Show>

@@ -180,7 +180,7 @@ pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Syn
             if matches!(makes, Move::Append { .. }) { t!("add an entry") } else { t!("copy up to here") };
         let make = move |_| {
             dispatcher.send(ByHandMsg::Make(makes.clone()));
-            browser::catch_focus(".simple-scroll");
+            browser::catch_focus(".log-scroll");
         };
         view! {
             <span class="place" role="gridcell" data-taken=is_taken style:grid-column=move || column(index).map(|line| format!("{line} / span 1"))>

@@ -27,15 +27,16 @@ pub fn Checks() -> impl IntoView {
 fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     let holds = move || view.read().violations == 0;
     let shared = use_shared();
-    let is_simple = move || !shared.shows(Part::Laboratory);
-    let words = move || if is_simple() { view.read().verdict().to_owned() } else { view.read().summary() };
-    let name = move || match (is_simple(), holds()) {
-        (true, _) => words(),
-        (false, true) => tr!("{checks} passed: Raft’s guarantees hold", checks = words()),
-        (false, false) => tr!("Safety is broken: {violations}", violations = words()),
+    let is_laboratory = move || shared.shows(Part::Laboratory);
+    let words =
+        move || if is_laboratory() { view.read().summary() } else { view.read().verdict().to_owned() };
+    let name = move || match (is_laboratory(), holds()) {
+        (false, _) => words(),
+        (true, true) => tr!("{checks} passed: Raft’s guarantees hold", checks = words()),
+        (true, false) => tr!("Safety is broken: {violations}", violations = words()),
     };
     let why_harmless =
-        Memo::new(move |_| if is_simple() { view.read().why_harmless.clone() } else { String::new() });
+        Memo::new(move |_| if is_laboratory() { String::new() } else { view.read().why_harmless.clone() });
     let list = NodeRef::<html::Div>::new();
     let open_tab = use_preferences().tab;
     // The first violation opens the list, so that the user does not have to look for it. The list stays closed if the
@@ -59,7 +60,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
             class="checks-badge"
             class:highlighted=move || shared.highlights(Part::Checks)
             hidden=move || !shared.shows(Part::Checks)
-            data-simple=move || is_simple().then_some("")
+            data-simple=move || (!is_laboratory()).then_some("")
             popovertarget="checks-list"
             aria-label=name
             data-checks=""
@@ -86,7 +87,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
                     <Violation violation/>
                 </For>
             </ul>
-            <p class="checks-about" hidden=move || !is_simple() || !holds()>
+            <p class="checks-about" hidden=move || is_laboratory() || !holds()>
                 {t!("A server may lag behind, but no two servers have ever disagreed about a final change.")}
             </p>
             <p class="checks-why" hidden=move || why_harmless.read().is_empty()>{move || explained(why_harmless.get())}</p>

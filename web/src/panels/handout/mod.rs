@@ -88,7 +88,7 @@ fn Moment() -> impl IntoView {
             {view.question.map(|question| view! { <Question question/> })}
             <section hidden=!has_logs>
                 <h2>{t!("Logs")}</h2>
-                <ul class="simple-key"><EntryKey/></ul>
+                <ul class="log-legend"><EntryKey/></ul>
                 {(!view.left_out.is_empty()).then(|| view! { <p>{view.left_out}</p> })}
                 {view.blocks.into_iter().map(|block| view! { <Block block/> }).collect_view()}
             </section>

@@ -36,7 +36,7 @@ pub(super) fn Legend(view: Signal<LogView>) -> impl IntoView {
         Some(format!("{}:", shared.names.read().node(leader)))
     };
     view! {
-        <ul class="simple-key" aria-label=t!("How an entry is drawn")>
+        <ul class="log-legend" aria-label=t!("How an entry is drawn")>
             <li data-unused=no_row_has(|row| row.last > 0)>
                 <i class="entry" data-hue=hue data-look="committed"></i><span>{move || known_as(committed_word(shared.parts.get()))}</span>
                 <i class="entry" data-hue=hue data-look="open"></i>{t!("legend" => "not yet")}
@@ -71,7 +71,7 @@ pub(super) fn Legend(view: Signal<LogView>) -> impl IntoView {
 #[component]
 pub(super) fn ProofLegend() -> impl IntoView {
     view! {
-        <ul class="simple-key" aria-label="How an entry is drawn">
+        <ul class="log-legend" aria-label="How an entry is drawn">
             <li><i class="entry"></i>"proven by its messages"</li>
             <li><i class="entry" data-look="implied"></i><em>"inferred"</em></li>
         </ul>

@@ -85,8 +85,8 @@ fn Picture(
     let shows = move |part| move || shared.shows(part).to_string();
     view! {
         <div
-            class="simple-logs"
-            class:logs=move || shared.shows(Part::Laboratory)
+            class="logs"
+            class:in-laboratory=move || shared.shows(Part::Laboratory)
             class:folded=move || fit.read().is_folded
             lang=move || shared.shows(Part::Laboratory).then_some("en")
             class:highlighted=move || shared.highlights(Part::Logs)
@@ -103,7 +103,7 @@ fn Picture(
         >
             <h2>{around(t!("{log}: the changes, in order"), view! { <b><Term id="log">{t!("Log")}</Term></b> })}</h2>
             <div
-                class="simple-scroll"
+                class="log-scroll"
                 role="grid"
                 tabindex="0"
                 data-scrolls=""
@@ -118,7 +118,7 @@ fn Picture(
                 on:pointerleave=move |_| controls.release_columns()
             >
                 <div
-                    class="simple-grid"
+                    class="log-grid"
                     role="presentation"
                     data-many=move || { view.read().rows.len() > FEW_LOGS_MAX }
                     style=("--columns", move || fit.read().widths().len().to_string())
@@ -126,8 +126,8 @@ fn Picture(
                     style=("--fit", move || format!("{:.1}px", fit.read().font_px))
                     style=("--widths", move || fit.read().widths().join(" "))
                 >
-                    <div class="simple-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
-                        <span class="simple-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=move || move || if shared.shows(Part::Logs) { t!("entry") } else { t!("server") }><Term id="index"/></Show></span>
+                    <div class="log-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
+                        <span class="log-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=move || move || if shared.shows(Part::Logs) { t!("entry") } else { t!("server") }><Term id="index"/></Show></span>
                         <i role="presentation"></i>
                         {move || fit.read().columns.iter().copied().map(heading).collect_view()}
                         {move || side_titles(&beside.read())}
@@ -139,7 +139,7 @@ fn Picture(
                 <button class="fold-again" type="button" on:click=move |_| controls.close()>{t!("Fold again")}</button>
             </Show>
             <Show when=move || !shared.shows_message_log() fallback=ProofLegend><Legend view/></Show>
-            <p class="simple-remark" aria-hidden="true">{move || sentence(remark.get())}</p>
+            <p class="log-remark" aria-hidden="true">{move || sentence(remark.get())}</p>
         </div>
     }
 }

@@ -79,7 +79,7 @@ pub(super) fn Row(
     };
     view! {
         <div
-            class="simple-row"
+            class="log-row"
             role="row"
             data-down=move || (!row.read().up).to_string()
             class:framed=move || view.read().framed.contains(&node)
@@ -87,7 +87,7 @@ pub(super) fn Row(
             // With `:has()` instead, the browser would restyle all entries whenever the page gets a new element.
             class:has-compared=move || !note.read().below.is_empty()
         >
-            <span class="simple-name" role="rowheader" data-leader=move || leads().to_string()>
+            <span class="log-name" role="rowheader" data-leader=move || leads().to_string()>
                 <span translate="no" class:highlighted=move || shared.highlight.read().nodes.contains(&node)>
                     {node_name(node)}
                 </span>
@@ -95,7 +95,7 @@ pub(super) fn Row(
                 <small>{move || role.get()}</small>
             </span>
             <span
-                class="simple-snapshot"
+                class="log-snapshot"
                 class:snapshot=move || { snapshot.get() > 0 }
                 class:unreported=move || row.read().is_start_unreported
                 role=move || if snapshot.get() == 0 { "presentation" } else { "gridcell" }
@@ -105,7 +105,7 @@ pub(super) fn Row(
             </span>
             <Cells view row cells fit controls/>
             {move || (shared.is_by_hand.get() && !shared.shows(Part::Laboratory)).then(|| places(node, column))}
-            <i class="simple-earlier" style=("--end", line_after) aria-hidden="true" hidden=move || row.read().last == 0></i>
+            <i class="log-earlier" style=("--end", line_after) aria-hidden="true" hidden=move || row.read().last == 0></i>
             {frames}
             {move || progress.get().map(|progress| marks(node, progress, &fit.read()))}
             {move || side_cells(&beside.read(), node)}
@@ -168,8 +168,8 @@ fn below(LogNote { name, below, .. }: LogNote, fit: &Fit) -> AnyView {
     (!below.is_empty())
         .then(|| {
             view! {
-                <div class="simple-below" aria-hidden="true">
-                    <div class="simple-name"><small>{sentence(name)}</small></div>
+                <div class="log-below" aria-hidden="true">
+                    <div class="log-name"><small>{sentence(name)}</small></div>
                     {below.into_iter().map(|other| in_columns(other, fit)).collect_view()}
                 </div>
             }

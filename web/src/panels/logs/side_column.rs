@@ -18,7 +18,7 @@ pub(super) fn side_cells(columns: &[SideColumn], node: u32) -> AnyView {
 fn title(columns: &[SideColumn], position: usize) -> AnyView {
     let (width, margin) = width_and_margin(columns, position);
     let title = columns[position].title.clone();
-    view! { <div class="simple-vote" role="columnheader" style=("--votes", width) style:margin-right=margin>{title}</div> }.into_any()
+    view! { <div class="log-vote" role="columnheader" style=("--votes", width) style:margin-right=margin>{title}</div> }.into_any()
 }
 
 fn cell(columns: &[SideColumn], position: usize, node: u32) -> Option<AnyView> {
@@ -30,7 +30,7 @@ fn cell(columns: &[SideColumn], position: usize, node: u32) -> Option<AnyView> {
     let answer = answer(&cell.look);
     let view = view! {
         <div
-            class="simple-vote"
+            class="log-vote"
             role="gridcell"
             aria-label=piece.map(|_| t!("in this group"))
             class:tinted=piece.is_some_and(|piece| piece.look == BandLook::Tinted)

@@ -28,7 +28,7 @@ pub fn Footer() -> impl IntoView {
     // A recording or a real cluster does not allow every action. `forbids` returns the reason, or an empty text.
     let is_impossible = move |msg: &ClusterMsg| !stage.read().source.why_forbidden(msg).is_empty();
     let shared = use_shared();
-    let is_simple = move || !shared.shows(Part::Laboratory);
+    let is_laboratory = move || shared.shows(Part::Laboratory);
     let has_no_cuts = Memo::new(move |_| !stage.read().lanes.iter().any(|lane| lane.cut));
     let heal = move |_| {
         dispatcher.send(ClusterMsg::HealAll);
@@ -44,10 +44,10 @@ pub fn Footer() -> impl IntoView {
         browser::focus(".stage-svg");
     };
     // Translators: these buttons are narrow on a phone. Keep them short.
-    let draw_button_label = move || match (is_drawing.get(), is_simple()) {
+    let draw_button_label = move || match (is_drawing.get(), is_laboratory()) {
         (true, _) => t!("Draw a line now"),
-        (false, true) => t!("Draw a split"),
-        (false, false) => t!("Partition the network"),
+        (false, false) => t!("Draw a split"),
+        (false, true) => t!("Partition the network"),
     };
     // The glossary's explanations of the terms in the label.
     let draw_button_tooltip = move || glossary_tooltip(draw_button_label());
@@ -55,7 +55,7 @@ pub fn Footer() -> impl IntoView {
         <div class="stage-foot" data-experiments=move || shared.shows(Part::WhatIf)>
             <LeaseBars/>
             <Note/>
-            <Show when=move || !is_simple()>
+            <Show when=is_laboratory>
                 <Legend/>
                 <Show when=move || shared.shows_message_log()>
                     <p class="inferred-note">{around(t!("{role} = inferred, not proven"), view! { <i>{t!("follower")}"?"</i> })}</p>

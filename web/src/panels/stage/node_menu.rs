@@ -66,10 +66,10 @@ fn Menu(
         let layout_for = |is_explained| {
             menu_layout(&geometry.get(), node, count.get(), item_size(&shown.read(), is_explained))
         };
-        let is_simple = !shared.shows(Part::Laboratory);
-        let explained = if is_simple { layout_for(true) } else { None };
+        let is_laboratory = shared.shows(Part::Laboratory);
+        let explained = if !is_laboratory { layout_for(true) } else { None };
         let layout = explained.or_else(|| layout_for(false));
-        (layout, is_simple && layout == explained)
+        (layout, !is_laboratory && layout == explained)
     });
     let layout = Memo::new(move |_| placement.get().0);
     let is_explained = move || placement.get().1;

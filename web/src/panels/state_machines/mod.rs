@@ -1,8 +1,8 @@
 //! The state machines of all nodes side by side, and the form for client requests.
 
+mod below_logs;
 mod form;
 mod row;
-mod simple;
 #[cfg(test)]
 mod tests;
 
@@ -12,7 +12,7 @@ use leptos::prelude::*;
 use mini_raft_presenter::panels::state_machines::view::{MachinesView, state_view};
 use mini_raft_presenter::text;
 
-pub use self::simple::{RequestForm, SimpleData};
+pub use self::below_logs::{RequestForm, ServerData};
 use crate::state::{Refresh, use_run};
 use crate::ui::{For, Term, named, node_name, sentence};
 

@@ -38,7 +38,7 @@ pub(super) fn ServerRow(columns: Columns, position: usize, node: u32) -> impl In
         let span = move || {
             latest_keys.read().len() + other_keys.read().len() + usize::from(shared.has_data_table.get())
         };
-        view! { <td class="simple-note" colspan=move || span().max(1)>{note}</td> }
+        view! { <td class="server-note" colspan=move || span().max(1)>{note}</td> }
     };
     let applied = move || table.read().rows.get(position).map(|row| row.applied.clone());
     view! {

@@ -83,10 +83,14 @@ fn Drawing(state: TimelineState) -> impl IntoView {
     let TimelineState { view, now_us, width, .. } = state;
     let shared = use_shared();
     let causes = shared.causes;
-    let is_simple = move || !shared.shows(Part::Laboratory);
+    let is_laboratory = move || shared.shows(Part::Laboratory);
     let paths = Memo::new(move |_| paths(&view.read(), width.get()));
     let labels = Memo::new(move |_| {
-        if is_simple() { leader_labels(&view.read(), width.get()) } else { labels(&view.read(), width.get()) }
+        if !is_laboratory() {
+            leader_labels(&view.read(), width.get())
+        } else {
+            labels(&view.read(), width.get())
+        }
     });
     let key = |label: &Label| (label.about, format!("{:.1}", label.x), label.text.clone());
     let future = move || {
@@ -107,7 +111,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
     };
     let now = move || {
         let x = state.axis().x(now_us.get());
-        if is_simple() {
+        if !is_laboratory() {
             format!("M{x:.1} 15V37")
         } else {
             // A longer line, with a round handle at its lower end.
@@ -117,7 +121,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
     view! {
         <svg class="time-sheet" aria-hidden="true">
             <g><Paths paths/></g>
-            <g lang=move || (!is_simple()).then_some("en")>
+            <g lang=move || (is_laboratory()).then_some("en")>
                 <For each=move || labels.get() key let:label>
                     <text data-about=label.about data-hue=label.hue x=format!("{:.1}", label.x) y=label.y>
                         {named(&label.text)}

@@ -15,14 +15,14 @@ use super::inspector::{Inspector, SelectedMessage};
 use super::logs::Logs;
 use super::settings::TimerSettings;
 use super::stage::Footer;
-use super::state_machines::SimpleData;
+use super::state_machines::ServerData;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::TypeLogsButton;
 
 /// The column. Parts that a lesson has not introduced are hidden, but keep their `data-` attributes for scripts.
 #[component]
-pub fn SimpleSidebar() -> impl IntoView {
+pub fn LogsColumn() -> impl IntoView {
     let shared = use_shared();
     let view = use_preferences().view;
     // On a phone, the stage's note replaces the legend of the logs, unless the lesson introduces the marks that this
@@ -33,7 +33,7 @@ pub fn SimpleSidebar() -> impl IntoView {
     let has_reason = move || !shared.scene.read().reason_sentences.is_empty();
     let has_large_lease = move || shared.scene.read().lease.as_ref().is_some_and(|lease| lease.is_large);
     view! {
-        <aside class="simple-sidebar" data-note=move || has_note.get() class:has-reason=has_reason class:has-lease=move || shared.scene.read().lease.is_some() class:has-large-lease=has_large_lease aria-label=t!("Logs and data")>
+        <aside class="logs-column" data-note=move || has_note.get() class:has-reason=has_reason class:has-lease=move || shared.scene.read().lease.is_some() class:has-large-lease=has_large_lease aria-label=t!("Logs and data")>
             <Show when=move || view.get() == PageView::Play><Headline/><Experiment/></Show>
             {move || shared.faq_entry.get().map(|entry| view! { <Answer entry/> })}
             <Show when=move || shared.shows(Part::TimerSettings)><TimerSettings/></Show>
@@ -41,7 +41,7 @@ pub fn SimpleSidebar() -> impl IntoView {
             <Show when=move || view.get() == PageView::Play><SelectedMessage/></Show>
             <Footer/>
             <LastChecked/>
-            <SimpleData/>
+            <ServerData/>
             <Show when=move || shared.shows(Part::Inspector)><Inspector/></Show>
         </aside>
     }

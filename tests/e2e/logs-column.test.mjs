@@ -81,15 +81,15 @@ pageTest("On a projector, the repair of Figure 7 keeps the replaced entries in s
 for (const [screen, viewport, flag] of [["projector", { width: 1280, height: 720 }, "&projector"], ["phone", { width: 360, height: 640 }, ""]]) {
   pageTest(`On a ${screen}, seven logs fit beside their votes`, { viewport, fragment: `#lesson=6.4${flag}` }, async ({ page }) => {
     await page.getByRole("columnheader", { name: "vote in t8" }).waitFor();
-    assert.deepEqual(await page.locator(".simple-row > .simple-vote").allTextContents(), ["–", ...[6, 4, 6, 7, 4].map((term) => `t${term} > t3: no`), "node-6"]);
-    await areInSight(page, "[data-log], .simple-vote");
+    assert.deepEqual(await page.locator(".log-row > .log-vote").allTextContents(), ["–", ...[6, 4, 6, 7, 4].map((term) => `t${term} > t3: no`), "node-6"]);
+    await areInSight(page, "[data-log], .log-vote");
     const isCut = (all) => all.some((it) => it.scrollWidth > it.clientWidth + 1 || it.scrollHeight > it.clientHeight + 3);
-    assert.equal(await page.locator(".simple-scroll, .simple-vote").evaluateAll(isCut), false);
+    assert.equal(await page.locator(".log-scroll, .log-vote").evaluateAll(isCut), false);
   });
 
   pageTest(`On a ${screen}, the signs of a repair cover no letters`, { viewport, fragment: `#s=replicate_figure7_logs_converge&t=375000&view=play${flag}` }, async ({ page }) => {
     await page.locator(".log-sign").first().waitFor();
-    const covered = await page.locator(".simple-grid .entry > *").evaluateAll((all) => {
+    const covered = await page.locator(".log-grid .entry > *").evaluateAll((all) => {
       const signs = [...document.querySelectorAll(".log-sign")].map((it) => it.getBoundingClientRect());
       const isCovered = (box) => signs.some((it) => it.left + 1 < box.right && box.left < it.right - 1 && it.top < box.bottom && box.top < it.bottom);
       return all.filter((it) => isCovered(it.getBoundingClientRect())).map((it) => it.textContent);

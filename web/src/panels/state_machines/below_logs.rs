@@ -25,7 +25,7 @@ const ASSUMED_WIDTH: f64 = 26.0;
 /// Play and the laboratory show it once the run has a second key. Otherwise the stage shows the key that matters, and a
 /// plain table appears only while a server is selected. Screen readers and scripts can always read it.
 #[component]
-pub fn SimpleData() -> impl IntoView {
+pub fn ServerData() -> impl IntoView {
     let shared = use_shared();
     let has_table = shared.has_data_table;
     let width = RwSignal::new(ASSUMED_WIDTH);
@@ -52,7 +52,7 @@ pub fn SimpleData() -> impl IntoView {
     };
     view! {
         <div
-            class="simple-data"
+            class="server-data"
             class:data-table=move || has_table.get()
             class:for-screen-readers=move || !is_open()
             hidden=move || !shared.shows(Part::Data) || (is_copy.get() && !has_table.get())
