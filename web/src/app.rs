@@ -43,8 +43,8 @@ use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
 use crate::panels::typed_logs::TypedLogs;
 use crate::state::{
-    Dispatcher, LanguageChoice, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress,
-    set_root_attribute, use_dispatcher, use_preferences, use_run, use_shared,
+    Dialogs, Dispatcher, LanguageChoice, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress,
+    set_root_attribute, use_dialogs, use_dispatcher, use_preferences, use_run, use_shared,
 };
 use crate::ui::{For, InEnglish, MoreBelow, watch_size};
 use crate::{frame_loop, keyboard};
@@ -79,6 +79,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         }
         keep_progress(run, prefs);
         provide_context(prefs);
+        provide_context(Dialogs::default());
         provide_context(dispatcher);
         provide_context(connection);
         provide_context(run);
@@ -323,13 +324,12 @@ fn address_names_a_run() -> bool {
 
 /// Opens the files that the user chooses or drops while the panels are visible.
 fn open_files(is_visible: Memo<bool>) {
+    let dialogs = use_dialogs();
     let dispatcher = use_dispatcher();
-    let prefs = use_preferences();
     browser::on_file(move |name, text| {
         if is_visible.get_untracked() {
-            // These dialogs have the buttons for files, and would cover the result.
-            prefs.scenarios_open.set(false);
-            prefs.course_open.set(false);
+            // A dialog would cover the result.
+            dialogs.close();
             dispatcher.send(match text {
                 Ok(text) => Msg::OpenFile { name, text },
                 Err(cause) => Msg::RefuseFile { name, cause },

@@ -15,7 +15,7 @@ use wasm_bindgen::closure::Closure;
 use crate::browser::{self, Connection, WebWorker};
 use crate::navigation::Navigation;
 use crate::panels::stage::{Animation, movement};
-use crate::state::{Dispatcher, Preferences, Refresh, RunHandle, use_shared};
+use crate::state::{Dialog, Dialogs, Dispatcher, Preferences, Refresh, RunHandle, use_dialogs, use_shared};
 
 /// Maximum time for the simulation in one frame, in milliseconds.
 const ADVANCE_MS_MAX: f64 = 8.0;
@@ -41,6 +41,7 @@ pub fn start(
         dispatcher,
         prefs,
         connection,
+        dialogs: use_dialogs(),
         navigation: Navigation::start(run, dispatcher, connection),
         worker: None,
         news,
@@ -143,6 +144,7 @@ struct FrameLoop {
     dispatcher: Dispatcher,
     prefs: Preferences,
     connection: Connection,
+    dialogs: Dialogs,
     navigation: Navigation,
     worker: Option<WebWorker>,
     news: RwSignal<String>,
@@ -170,7 +172,8 @@ impl FrameLoop {
     fn frame(&mut self, session: &mut PageSession, now_ms: f64) -> (NextFrame, Vec<Refresh>) {
         let has_navigated = self.navigation.follow_browser(session);
         if has_navigated {
-            self.close_dialogs();
+            // A dialog would cover what a link or Back has opened.
+            self.dialogs.close();
         }
         let msgs = self.dispatcher.take();
         let has_input = has_navigated || !msgs.is_empty();
@@ -200,15 +203,6 @@ impl FrameLoop {
         // A paused run forgets the time of this frame, so that it does not catch up with the pause when it plays again.
         self.last_frame_ms = session.player.is_playing().then_some(now_ms);
         (self.next_frame(session, is_text_waiting), due)
-    }
-
-    /// Closes the dialogs that would cover what a link or Back has opened.
-    fn close_dialogs(&self) {
-        let Preferences { typed_logs_open, course_open, ending_open, scenarios_open, faq_open, .. } =
-            self.prefs;
-        for dialog in [typed_logs_open, course_open, ending_open, scenarios_open, faq_open] {
-            dialog.set(false);
-        }
     }
 
     /// A link or a lesson changes only the session, so the connection and the controls must follow it.
@@ -256,10 +250,10 @@ impl FrameLoop {
             if !text.is_empty() {
                 self.prefs.typed_logs.set(text);
             }
-            self.prefs.typed_logs_open.set(true);
+            self.dialogs.open(Dialog::TypedLogs);
         }
         if std::mem::take(&mut session.outbox.opens_faq) {
-            self.prefs.faq_open.set(true);
+            self.dialogs.open(Dialog::Faq);
         }
         if let Some(key) = session.outbox.message_log.take() {
             browser::fetch_message_log(key, self.dispatcher);

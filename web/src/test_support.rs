@@ -12,7 +12,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, HtmlElement};
 
 use crate::browser::Connection;
-use crate::state::{Dispatcher, Preferences, RunHandle, SharedViews};
+use crate::state::{Dialogs, Dispatcher, Preferences, RunHandle, SharedViews};
 
 // This holds for all tests of the library.
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
@@ -38,6 +38,7 @@ impl Mounted {
             let (run, prefs) = (RunHandle::new(PageSession::new(1.0)), Preferences::default());
             provide_context(run);
             provide_context(prefs);
+            provide_context(Dialogs::default());
             provide_context(SharedViews::new(run, prefs));
             view()
         });

@@ -13,7 +13,10 @@ use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 
 use crate::browser;
-use crate::state::{Dispatcher, Preferences, SharedViews, tab, use_dispatcher, use_preferences, use_shared};
+use crate::state::{
+    Dialog, Dialogs, Dispatcher, Preferences, SharedViews, tab, use_dialogs, use_dispatcher, use_preferences,
+    use_shared,
+};
 use crate::ui::{focus_by_digit, target_of};
 
 /// Selects controls that the space bar would activate, and that got the focus from a click.
@@ -25,17 +28,24 @@ pub fn listen() {
     let shared = use_shared();
     let dispatcher = use_dispatcher();
     let prefs = use_preferences();
+    let dialogs = use_dialogs();
     end_black_screen_by_pointer(prefs.blank);
     window_event_listener_untyped("keydown", move |event| {
         // When a password manager fills in a form, it sends events with this name that are not keyboard events.
         let Ok(event) = event.dyn_into::<KeyboardEvent>() else { return };
-        handle_key(&event, shared, prefs, dispatcher);
+        handle_key(&event, shared, prefs, dialogs, dispatcher);
     });
 }
 
 /// Gives a key press to the first of these that wants it: the black screen, undo and redo, the control with the focus,
 /// an open dialog, and the shortcuts. For example, the space bar types a space in a text field, and pauses elsewhere.
-fn handle_key(event: &KeyboardEvent, shared: SharedViews, prefs: Preferences, dispatcher: Dispatcher) {
+fn handle_key(
+    event: &KeyboardEvent,
+    shared: SharedViews,
+    prefs: Preferences,
+    dialogs: Dialogs,
+    dispatcher: Dispatcher,
+) {
     // Any key ends the black screen, and has no other effect.
     if prefs.blank.get_untracked() {
         event.prevent_default();
@@ -44,7 +54,7 @@ fn handle_key(event: &KeyboardEvent, shared: SharedViews, prefs: Preferences, di
     }
 
     // Undo and redo come early, because the next step leaves keys with Ctrl to the browser.
-    let in_dialog = document().query_selector("dialog[open]").is_ok_and(|open| open.is_some());
+    let in_dialog = dialogs.current().is_some();
     if !in_dialog && let Some(msg) = undo_or_redo(event) {
         event.prevent_default();
         dispatcher.send(msg);
@@ -62,12 +72,12 @@ fn handle_key(event: &KeyboardEvent, shared: SharedViews, prefs: Preferences, di
     }
 
     // Shortcuts must not change the page behind a dialog, but the key that opens the help also closes it.
-    let closes_help = key == "?" && prefs.help_open.get_untracked();
+    let closes_help = key == "?" && dialogs.current() == Some(Dialog::Help);
     let is_disabled = is_character_key(&key) && !prefs.letters.get_untracked();
     if is_disabled || (in_dialog && !closes_help) {
         return;
     }
-    handle_shortcut(event, &key, shared, prefs, dispatcher);
+    handle_shortcut(event, &key, shared, prefs, dialogs, dispatcher);
 }
 
 /// Performs the shortcut of a key. If it has none here, the key is left to the browser.
@@ -76,6 +86,7 @@ fn handle_shortcut(
     key: &str,
     shared: SharedViews,
     prefs: Preferences,
+    dialogs: Dialogs,
     dispatcher: Dispatcher,
 ) {
     if key == "ArrowDown" && focused_node(event).is_some() {
@@ -96,7 +107,7 @@ fn handle_shortcut(
     } else {
         event.prevent_default();
     }
-    perform(action, shared, prefs, dispatcher);
+    perform(action, shared, prefs, dialogs, dispatcher);
 }
 
 /// Looks up what a key does. While somebody presents, the keys of a presenter's remote take precedence.
@@ -129,7 +140,13 @@ fn steps_through_moves(event: &KeyboardEvent, key: &str, shared: SharedViews) ->
 }
 
 /// Does what a shortcut stands for: sends its `Msg`, or changes a preference.
-fn perform(action: KeyAction, shared: SharedViews, prefs: Preferences, dispatcher: Dispatcher) {
+fn perform(
+    action: KeyAction,
+    shared: SharedViews,
+    prefs: Preferences,
+    dialogs: Dialogs,
+    dispatcher: Dispatcher,
+) {
     let SharedViews { has_open_question, parts, .. } = shared;
     match action {
         KeyAction::Send(msg) => {
@@ -165,9 +182,9 @@ fn perform(action: KeyAction, shared: SharedViews, prefs: Preferences, dispatche
             prefs.blank.set(true);
             dispatcher.send(PlaybackMsg::Pause);
         }
-        KeyAction::Rules => prefs.rules_open.set(true),
-        KeyAction::Odds => prefs.odds_open.set(true),
-        KeyAction::ToggleHelp => prefs.help_open.set(!prefs.help_open.get_untracked()),
+        KeyAction::Rules => dialogs.open(Dialog::Rules),
+        KeyAction::Odds => dialogs.open(Dialog::Odds),
+        KeyAction::ToggleHelp => dialogs.set_open(Dialog::Help, dialogs.current().is_none()),
         KeyAction::Faster(steps) => {
             let speed = speed_at(step_of(prefs.speed.get_untracked()).saturating_add_signed(steps));
             prefs.speed.set(speed);

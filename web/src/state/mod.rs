@@ -1,8 +1,9 @@
 //! Signals, which connect the session with the components. The page provides these contexts: [`RunHandle`] and
-//! [`SharedViews`] give components data, [`Dispatcher`] takes the user's requests, and [`Preferences`] and
-//! [`LanguageChoice`] hold what the user has chosen.
+//! [`SharedViews`] give components data, [`Dispatcher`] takes the user's requests, and [`Preferences`],
+//! [`Dialogs`] and [`LanguageChoice`] hold what the user has chosen.
 
 mod deduplicated;
+mod dialog;
 pub mod dispatcher;
 mod effect;
 mod language;
@@ -12,6 +13,7 @@ mod run_handle;
 mod shared_views;
 
 pub use deduplicated::deduplicated;
+pub use dialog::{Dialog, Dialogs, use_dialogs};
 pub(crate) use dispatcher::use_inspect;
 pub use dispatcher::{Dispatcher, use_dispatcher};
 pub use effect::effect;

@@ -14,7 +14,7 @@ use crate::browser::{self, Storage};
 /// The text with which the dialog for typed logs first opens.
 const FIRST_LOGS: &str = "S1: 3\nS2: 3 3 4\nS3: 3 3 5\n";
 
-/// The user's preferences, and which dialogs are open.
+/// The user's preferences.
 #[derive(Clone, Copy)]
 pub struct Preferences {
     /// The view on the screen. It follows the session, and `Msg::SwitchView` changes it.
@@ -43,33 +43,11 @@ pub struct Preferences {
     pub blank: RwSignal<bool>,
     /// What the form for requests holds, which all views share. Not stored.
     pub request: RequestFields,
-    /// Whether the help is open. Not stored.
-    pub help_open: RwSignal<bool>,
-    /// Whether the dialog that makes a lesson is open. Not stored.
-    pub author_open: RwSignal<bool>,
-    /// What a teacher has filled in there. Stored for this tab only.
+    /// What a teacher has filled in to make a lesson. Stored for this tab only.
     pub author_form: RwSignal<LessonForm>,
     /// Whether the browser has refused to store that form. Not stored.
     pub author_form_at_risk: RwSignal<bool>,
-    /// Whether the dialog with the lessons is open. Not stored.
-    pub course_open: RwSignal<bool>,
-    /// Whether the last page of the course is open. Not stored.
-    pub ending_open: RwSignal<bool>,
-    /// Whether the dialog with the common questions is open. Not stored.
-    pub faq_open: RwSignal<bool>,
-    /// Whether the dialog with the rules that can be left out is open. Not stored.
-    pub rules_open: RwSignal<bool>,
-    /// Whether the dialog with the odds is open. Not stored.
-    pub odds_open: RwSignal<bool>,
-    /// Whether the dialog with the library and the script is open. Not stored.
-    pub scenarios_open: RwSignal<bool>,
-    /// Whether the share dialog is open. Not stored.
-    pub share_open: RwSignal<bool>,
-    /// Whether the dialog for a node's token is open. Not stored.
-    pub sign_in_open: RwSignal<bool>,
-    /// Whether the dialog for typed logs is open. Not stored.
-    pub typed_logs_open: RwSignal<bool>,
-    /// The text in that dialog. Stored for this tab only.
+    /// The text in the dialog for typed logs. Stored for this tab only.
     pub typed_logs: RwSignal<String>,
 }
 
@@ -162,19 +140,8 @@ impl Default for Preferences {
             embedded: RwSignal::default(),
             blank: RwSignal::default(),
             request: RequestFields::default(),
-            help_open: RwSignal::default(),
-            author_open: RwSignal::default(),
             author_form: RwSignal::default(),
             author_form_at_risk: RwSignal::default(),
-            course_open: RwSignal::default(),
-            ending_open: RwSignal::default(),
-            faq_open: RwSignal::default(),
-            rules_open: RwSignal::default(),
-            odds_open: RwSignal::default(),
-            scenarios_open: RwSignal::default(),
-            share_open: RwSignal::default(),
-            sign_in_open: RwSignal::default(),
-            typed_logs_open: RwSignal::default(),
             typed_logs: RwSignal::new(FIRST_LOGS.to_owned()),
         }
     }

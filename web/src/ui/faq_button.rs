@@ -3,17 +3,12 @@
 use leptos::prelude::*;
 use mini_raft_presenter::t;
 
-use crate::state::use_preferences;
+use crate::state::{Dialog, use_dialogs};
 
 /// The button that opens the list. It closes the dialog that it is in.
 #[component]
 pub fn FaqButton(#[prop(optional)] class: &'static str) -> impl IntoView {
-    let prefs = use_preferences();
-    let open = move |_| {
-        prefs.course_open.set(false);
-        prefs.ending_open.set(false);
-        prefs.help_open.set(false);
-        prefs.faq_open.set(true);
-    };
+    let dialogs = use_dialogs();
+    let open = move |_| dialogs.open(Dialog::Faq);
     view! { <button class=class type="button" aria-haspopup="dialog" on:click=open>{t!("Common questions")}</button> }
 }

@@ -32,7 +32,7 @@ pub use focus::{
 pub use icon::{Glyph, Icon};
 pub use link_sliders::LinkSliders;
 pub use list::For;
-pub use modal::{Modal, dialog_while, is_on_backdrop};
+pub use modal::{Modal, dialog_element, is_on_backdrop};
 pub use one_file::{LocalLinkWarning, SaveOneFile};
 pub use paths::Paths;
 pub use pointer::{handler_of, position_in_handler};

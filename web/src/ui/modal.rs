@@ -6,13 +6,14 @@ use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 
 use super::english::stays_english;
-use crate::state::effect;
+use crate::state::{Dialog, effect, use_dialogs};
 
-/// Returns the node of a dialog that opens and closes with `is_open`.
-pub fn dialog_while(is_open: impl Fn() -> bool + 'static) -> NodeRef<html::Dialog> {
+/// Returns the node for the element of this dialog, which opens and closes with it.
+pub fn dialog_element(which: Dialog) -> NodeRef<html::Dialog> {
+    let dialogs = use_dialogs();
     let dialog = NodeRef::<html::Dialog>::new();
     effect(move || {
-        let wanted = is_open();
+        let wanted = dialogs.is_open(which);
         let Some(dialog) = dialog.get() else { return };
         if wanted && !dialog.open() {
             // This fails only if the dialog is not in the document.
@@ -30,25 +31,25 @@ pub fn is_on_backdrop(event: &MouseEvent) -> bool {
     event.target() == event.current_target()
 }
 
-/// A dialog that is open while `open` is true. Its content is rebuilt each time it opens.
+/// A dialog with a title. Its content is rebuilt each time it opens.
 #[component]
 pub fn Modal(
     /// The id of the dialog.
     name: &'static str,
     title: &'static str,
-    /// Whether the dialog is open.
-    open: RwSignal<bool>,
+    dialog: Dialog,
     /// What follows the content. It is in the document even while the dialog is closed.
     #[prop(optional)]
     footer: Option<AnyView>,
     children: ChildrenFn,
 ) -> impl IntoView {
-    let dialog = dialog_while(move || open.get());
+    let dialogs = use_dialogs();
+    let element = dialog_element(dialog);
     let title_id = format!("{name}-title");
     let labelled_by = title_id.clone();
     let click = move |event: MouseEvent| {
         if is_on_backdrop(&event) {
-            open.set(false);
+            dialogs.close();
         }
     };
     view! {
@@ -57,18 +58,18 @@ pub fn Modal(
             id=name
             lang=stays_english().then_some("en")
             aria-labelledby=labelled_by
-            node_ref=dialog
-            on:close=move |_| open.set(false)
+            node_ref=element
+            on:close=move |_| dialogs.set_open(dialog, false)
             on:click=click
         >
             <div class="help-box">
                 <header role="none">
                     <h2 id=title_id>{title}</h2>
-                    <button class="square" type="button" aria-label=t!("Close") on:click=move |_| open.set(false)>
+                    <button class="square" type="button" aria-label=t!("Close") on:click=move |_| dialogs.close()>
                         "✕"
                     </button>
                 </header>
-                <Show when=move || open.get()>{children()}</Show>
+                <Show when=move || dialogs.is_open(dialog)>{children()}</Show>
                 {footer}
             </div>
         </dialog>

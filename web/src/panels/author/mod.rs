@@ -12,7 +12,7 @@ use mini_raft_presenter::session::{
 use mini_raft_presenter::shared::text_to_link;
 
 use crate::browser;
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_preferences, use_run};
 use crate::ui::{CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, SaveOneFile, named, sentence};
 
 /// What the dialog is for.
@@ -41,13 +41,12 @@ const CHOOSE_AGAIN: &str = "Choose again: your earlier choice does not fit this 
 /// The name of the lesson's file.
 const FILE: &str = "lesson.json";
 
-/// The dialog, open while `prefs.author_open` is true.
+/// The dialog.
 #[component]
 pub fn Author() -> impl IntoView {
-    let open = use_preferences().author_open;
     view! {
         <InEnglish>
-            <Modal name="author" title="Make a lesson of this run" open><Contents/></Modal>
+            <Modal name="author" title="Make a lesson of this run" dialog=Dialog::Author><Contents/></Modal>
         </InEnglish>
     }
 }
@@ -218,7 +217,7 @@ fn ChoiceField(
 fn Finished(suggestions: StoredValue<Suggestions>, form: RwSignal<LessonForm>) -> impl IntoView {
     let run = use_run();
     let dispatcher = use_dispatcher();
-    let open = use_preferences().author_open;
+    let dialogs = use_dialogs();
     // The text of the lesson's file, and its mistakes. A misfit is a chosen answer or goal that this run does not
     // offer.
     let draft = run.view(Refresh::Event, move |session| {
@@ -236,7 +235,7 @@ fn Finished(suggestions: StoredValue<Suggestions>, form: RwSignal<LessonForm>) -
     let file = Signal::derive(move || PageFile::new(&form.read().title, fragment.get()));
     let try_it = move |_| {
         dispatcher.send(Msg::OpenFile { name: FILE.to_owned(), text: draft.get_untracked().0 });
-        open.set(false);
+        dialogs.close();
     };
     let save = move |_| browser::download(FILE, "application/json", &draft.read_untracked().0);
     view! {

@@ -12,8 +12,8 @@ use web_sys::MouseEvent;
 
 use crate::browser;
 use crate::panels::playback::Steps;
-use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::{Entry, InEnglish, Term, dialog_while, explained, is_on_backdrop, node_name, sentence};
+use crate::state::{Dialog, Refresh, effect, use_dialogs, use_dispatcher, use_run};
+use crate::ui::{Entry, InEnglish, Term, dialog_element, explained, is_on_backdrop, node_name, sentence};
 
 /// The labels of the current branch and of the other one.
 const SIDES: [&str; 2] = ["A", "B"];
@@ -25,16 +25,19 @@ const LEGEND: &str =
 /// The dialog. It is open while the session compares two branches.
 #[component]
 pub fn Compare() -> impl IntoView {
-    view! { <InEnglish><Dialog/></InEnglish> }
+    view! { <InEnglish><TwoBranches/></InEnglish> }
 }
 
 /// The comparison, with buttons that step through both branches. Closing it ends the comparison in the session.
 #[component]
-fn Dialog() -> impl IntoView {
+fn TwoBranches() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let view = use_run().view(Refresh::Text, compare_view);
     let stop = move || dispatcher.send(BranchMsg::Compare(None));
-    let dialog = dialog_while(move || view.read().is_some());
+    let dialogs = use_dialogs();
+    let is_comparing = Memo::new(move |_| view.read().is_some());
+    effect(move || dialogs.set_open(Dialog::Compare, is_comparing.get()));
+    let dialog = dialog_element(Dialog::Compare);
     let closed = move |_| {
         stop();
         // The button that opened the dialog was in a list that is closed by now, so the focus returns to the list's

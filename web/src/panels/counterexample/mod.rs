@@ -10,7 +10,7 @@ use mini_raft_presenter::text::count;
 use mini_raft_presenter::{t, trn};
 
 use crate::browser;
-use crate::state::{Refresh, effect, use_dispatcher, use_preferences, use_run};
+use crate::state::{Dialog, Refresh, effect, use_dialogs, use_dispatcher, use_run};
 use crate::ui::{EnglishNote, explained, sentence};
 
 /// Shows the counterexample, if there is one. The page's address is then the link to it.
@@ -31,7 +31,7 @@ pub fn Counterexample() -> impl IntoView {
 #[component]
 fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
     let send = use_send();
-    let rules_open = use_preferences().rules_open;
+    let dialogs = use_dialogs();
     let cards = Memo::new(move |_| view.read().cards.clone());
     let is_searching = Memo::new(move |_| view.read().search.is_some());
     let search = Signal::derive(move || view.read().search.clone().unwrap_or_default());
@@ -53,7 +53,7 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
     view! {
         <section class="card lesson case" aria-labelledby="case-title">
             <header>
-                <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| rules_open.set(true)>
+                <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| dialogs.open(Dialog::Rules)>
                     {t!("All rules")}
                 </button>
                 <button class="square" type="button" aria-label=t!("Close") title=t!("The run stays") on:click=leave>

@@ -7,22 +7,21 @@ use mini_raft_presenter::t;
 
 use super::{Subjects, use_open_lesson};
 use crate::browser::repository;
-use crate::state::{Refresh, use_preferences, use_run};
+use crate::state::{Dialog, Refresh, use_dialogs, use_run};
 use crate::ui::{FaqButton, Modal};
 
 const PAPER: &str = "https://raft.github.io/raft.pdf";
 const LAB: &str = "https://pdos.csail.mit.edu/6.824/";
 const TOUR: &str = "core/raft/README.md";
 
-/// The dialog. It is open while `prefs.ending_open` is true.
+/// The dialog.
 #[component]
 pub fn Ending() -> impl IntoView {
-    let open = use_preferences().ending_open;
     let ends_essentials = use_run().view(Refresh::Event, |session| {
         session.course.open().is_some_and(|lesson| lesson.unit == Unit::Lesson(LAST_ESSENTIAL))
     });
     view! {
-        <Modal name="ending" title=t!("What you know now") open>
+        <Modal name="ending" title=t!("What you know now") dialog=Dialog::Ending>
             <Show when=move || ends_essentials.get() fallback=AfterCourse><AfterEssentials/></Show>
         </Modal>
     }
@@ -55,11 +54,8 @@ fn AfterEssentials() -> impl IntoView {
 
 #[component]
 fn AfterCourse() -> impl IntoView {
-    let prefs = use_preferences();
-    let to_list = move |_| {
-        prefs.ending_open.set(false);
-        prefs.course_open.set(true);
-    };
+    let dialogs = use_dialogs();
+    let to_list = move |_| dialogs.open(Dialog::Course);
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
             <ol>

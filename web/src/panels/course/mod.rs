@@ -14,14 +14,13 @@ use self::ending::Ending;
 use self::save_reminder::SaveReminder;
 pub use self::start::{CourseStart, LearnButton};
 use crate::browser;
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run};
 use crate::ui::{FaqButton, Modal, TypeLogsButton};
 
-/// The dialog, which is open while `prefs.course_open` is true, and the last page of the course.
+/// The dialog, and the last page of the course.
 #[component]
 pub fn Course() -> impl IntoView {
-    let open = use_preferences().course_open;
-    view! { <Modal name="course" title=t!("Learn Raft") open><Contents/></Modal><Ending/> }
+    view! { <Modal name="course" title=t!("Learn Raft") dialog=Dialog::Course><Contents/></Modal><Ending/> }
 }
 
 /// The list of lessons, the ways to practise, and the buttons that save and open the progress.
@@ -122,12 +121,11 @@ fn Item(item: UnitView) -> impl IntoView {
 
 /// Returns a function that opens a lesson or a question and closes the dialogs.
 pub(super) fn use_open_lesson() -> impl Fn(Unit) + Copy + 'static {
+    let dialogs = use_dialogs();
     let dispatcher = use_dispatcher();
-    let prefs = use_preferences();
     move |unit| {
         dispatcher.send(CourseMsg::Open(unit));
-        prefs.course_open.set(false);
-        prefs.ending_open.set(false);
+        dialogs.close();
         browser::focus_without_scrolling(".lesson-next");
     }
 }

@@ -6,7 +6,7 @@ use mini_raft_presenter::panels::course::view::course_view;
 use mini_raft_presenter::{phrase, t};
 
 use super::use_open_lesson;
-use crate::state::{Refresh, use_preferences, use_run};
+use crate::state::{Dialog, Refresh, use_dialogs, use_run};
 use crate::ui::{FaqButton, TypeLogsButton};
 
 /// Play says this without reading the lessons.
@@ -40,7 +40,7 @@ pub fn LearnButton() -> impl IntoView {
 pub fn CourseStart() -> impl IntoView {
     let run = use_run();
     let open = use_open_lesson();
-    let course_open = use_preferences().course_open;
+    let dialogs = use_dialogs();
     let is_shown =
         run.view(Refresh::Event, |session| session.course.open().is_none() && session.faq_entry().is_none());
     let view = run.view(Refresh::Event, course_view);
@@ -69,7 +69,7 @@ pub fn CourseStart() -> impl IntoView {
                     <button class="primary" type="button" on:click=open_next>{move || view.read().continue_label.clone()}</button>
                     <FaqButton/>
                     <div class="lesson-links">
-                        <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| course_open.set(true)>
+                        <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| dialogs.open(Dialog::Course)>
                             {t!("All lessons")}
                         </button>
                         <TypeLogsButton class="link"/>

@@ -12,7 +12,7 @@ use web_sys::KeyboardEvent;
 
 use crate::browser;
 use crate::panels::course::use_open_lesson;
-use crate::state::{use_dispatcher, use_preferences};
+use crate::state::{use_dialogs, use_dispatcher};
 use crate::ui::sentence;
 
 /// The search field and the results that fit. Enter opens the first one. If none fits, the nearest ones stand above
@@ -122,7 +122,7 @@ fn item(hit: Hit) -> AnyView {
 fn use_open_hit() -> impl Fn(&Hit) + Copy + 'static {
     let dispatcher = use_dispatcher();
     let open_lesson = use_open_lesson();
-    let is_open = use_preferences().faq_open;
+    let dialogs = use_dialogs();
     move |hit| match hit {
         Hit::Question(entry) => {
             dispatcher.send(Msg::OpenLink(fragment::faq_link(&entry.id)));
@@ -130,11 +130,11 @@ fn use_open_hit() -> impl Fn(&Hit) + Copy + 'static {
                 let (_, key_moment) = entry.span();
                 dispatcher.send(PlaybackMsg::RunTo { at_us: key_moment.0 });
             }
-            is_open.set(false);
+            dialogs.close();
             browser::focus_once_drawn("#faq-question");
         }
         Hit::Lesson { number, .. } => {
-            is_open.set(false);
+            dialogs.close();
             open_lesson(Unit::Lesson(*number));
         }
         Hit::Term(_) => browser::focus_once_drawn(".faq-term"),

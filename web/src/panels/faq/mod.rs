@@ -15,14 +15,13 @@ use super::course::use_open_lesson;
 use super::lesson::paragraphs;
 use super::share::link_to_answer_page;
 use crate::browser;
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::state::{Dialog, Refresh, use_dispatcher, use_run};
 use crate::ui::{FaqButton, Modal, Slider, SliderScale, sentence};
 
-/// The dialog. It is open while `prefs.faq_open` is true.
+/// The dialog.
 #[component]
 pub fn Faq() -> impl IntoView {
-    let open = use_preferences().faq_open;
-    view! { <Modal name="faq" title=t!("Common questions") open footer=link_to_pages()><SearchableList/></Modal> }
+    view! { <Modal name="faq" title=t!("Common questions") dialog=Dialog::Faq footer=link_to_pages()><SearchableList/></Modal> }
 }
 
 /// Leads to the list of the answers' own pages. A search engine needs this link, because it presses no button.

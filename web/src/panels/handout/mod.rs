@@ -12,7 +12,7 @@ use super::by_hand::CheckedBox;
 use super::decision::Figure;
 use super::diagram::PrintedDiagram;
 use super::stage::StillStage;
-use crate::state::{Refresh, use_preferences, use_run, use_shared};
+use crate::state::{Dialog, Refresh, use_dialogs, use_run, use_shared};
 use crate::ui::{Entry, EntryKey, Terms, named, node_name, sentence};
 
 /// The handout, which the browser prints in place of the page.
@@ -26,8 +26,8 @@ pub fn Handout() -> impl IntoView {
     // A handout shows the logs of the run. A message log has none, and the dialog for typed logs shows other logs, so
     // in both cases the browser prints the page itself.
     let shared = use_shared();
-    let is_typing = use_preferences().typed_logs_open;
-    view! { <Show when=move || prints.get() && !shared.shows_message_log() && !is_typing.get()><Sheets/></Show> }
+    let dialogs = use_dialogs();
+    view! { <Show when=move || prints.get() && !shared.shows_message_log() && !dialogs.is_open(Dialog::TypedLogs)><Sheets/></Show> }
 }
 
 /// The slides of a lecture by hand, or else the handout of the present moment.

@@ -10,14 +10,13 @@ use mini_raft_presenter::panels::help::strings::{ABOUT, BASIC_LEGEND, KEYS, LEGE
 use mini_raft_presenter::t;
 
 use crate::browser::repository;
-use crate::state::{ColourTheme, use_preferences, use_shared};
+use crate::state::{ColourTheme, Dialog, use_preferences, use_shared};
 use crate::ui::{FaqButton, Modal, sentence};
 
-/// The dialog. It is open while `prefs.help_open` is true.
+/// The dialog.
 #[component]
 pub fn Help() -> impl IntoView {
-    let open = use_preferences().help_open;
-    view! { <Modal name="help" title=t!("How to use this page") open><Contents/></Modal> }
+    view! { <Modal name="help" title=t!("How to use this page") dialog=Dialog::Help><Contents/></Modal> }
 }
 
 /// The help for the laboratory, or a shorter one for Play and Learn.

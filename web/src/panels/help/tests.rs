@@ -4,13 +4,13 @@ use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Help;
-use crate::state::use_preferences;
+use crate::state::use_dialogs;
 use crate::test_support::{Mounted, settled};
 
 #[wasm_bindgen_test]
 async fn the_help_is_a_dialog_that_the_choice_opens_and_a_button_closes() {
     let mounted = Mounted::new(|| {
-        use_preferences().help_open.set(true);
+        use_dialogs().open(Dialog::Help);
         view! { <Help/> }
     });
     settled().await;

@@ -20,7 +20,7 @@ use self::question::Question;
 pub use self::question::UnsentAnswer;
 pub use self::text::paragraphs;
 use crate::browser;
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run, use_shared};
 use crate::ui::{Glyph, Icon, explained, sentence};
 
 /// The main button. It stays in the page, so it takes the focus from controls that disappear.
@@ -51,7 +51,7 @@ pub fn SkipToLesson() -> impl IntoView {
 #[component]
 fn Card(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
-    let course_open = use_preferences().course_open;
+    let dialogs = use_dialogs();
     let shows_other_run = Memo::new(move |_| view.read().shows_other_run);
     let go_back = move |_| {
         send(CourseMsg::Return);
@@ -73,7 +73,7 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
                     type="button"
                     title=t!("All lessons")
                     aria-haspopup="dialog"
-                    on:click=move |_| course_open.set(true)
+                    on:click=move |_| dialogs.open(Dialog::Course)
                 >
                     {move || view.read().step_label.clone()}
                 </button>
@@ -196,8 +196,8 @@ fn ShowMe() -> impl IntoView {
 /// The button that does what the page asks for.
 #[component]
 fn MainButton(view: Memo<LessonView>) -> impl IntoView {
+    let dialogs = use_dialogs();
     let send = use_send();
-    let prefs = use_preferences();
     let kind = Memo::new(move |_| view.read().button.kind);
     let name = Memo::new(move |_| view.read().button.name.clone());
     let press = move |event: MouseEvent| {
@@ -213,8 +213,8 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
                 }
             }
             ButtonKind::Wait => {}
-            ButtonKind::List => prefs.course_open.set(true),
-            ButtonKind::Ending => prefs.ending_open.set(true),
+            ButtonKind::List => dialogs.open(Dialog::Course),
+            ButtonKind::Ending => dialogs.open(Dialog::Ending),
             ButtonKind::Play => {
                 send(CourseMsg::Proceed);
                 browser::reveal_stage();

@@ -11,7 +11,7 @@ use mini_raft_presenter::panels::odds::strings;
 use mini_raft_presenter::panels::odds::view::{OddsView, odds};
 use mini_raft_presenter::session::odds::FUTURES;
 
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run};
 use crate::ui::{EnglishNote, InEnglish, Modal, explained};
 
 /// The size of a chart, in units of the SVG.
@@ -23,13 +23,13 @@ const BAR_MIN: f64 = 2.0;
 const BAR_GAP: f64 = 1.0;
 const BAR_WIDTH_MIN: f64 = 1.0;
 
-/// The dialog. It is open while `prefs.odds_open` is true. The simulation of futures starts when the dialog opens,
+/// The dialog. The simulation of futures starts when the dialog opens,
 /// and stops when it closes.
 #[component]
 pub fn Odds() -> impl IntoView {
     view! {
         <InEnglish>
-            <Modal name="odds" title="Odds" open=use_preferences().odds_open><EnglishNote/><Simulation/></Modal>
+            <Modal name="odds" title="Odds" dialog=Dialog::Odds><EnglishNote/><Simulation/></Modal>
         </InEnglish>
     }
 }
@@ -129,10 +129,10 @@ fn Bar(bar: BarView) -> impl IntoView {
 
 /// Returns a function that opens the future with this seed and closes the dialog.
 fn use_open() -> impl Fn(u64) + Copy + 'static {
+    let dialogs = use_dialogs();
     let dispatcher = use_dispatcher();
-    let prefs = use_preferences();
     move |seed| {
         dispatcher.send(OddsMsg::Open(seed));
-        prefs.odds_open.set(false);
+        dialogs.close();
     }
 }

@@ -7,13 +7,13 @@ use mini_raft_presenter::panels::rules::view::{RuleGroupView, RuleView, groups};
 use mini_raft_presenter::{t, tr};
 
 use crate::browser;
-use crate::state::{use_dispatcher, use_preferences, use_shared};
+use crate::state::{Dialog, use_dialogs, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{Modal, explained};
 
-/// The dialog. It is open while `prefs.rules_open` is true.
+/// The dialog.
 #[component]
 pub fn Rules() -> impl IntoView {
-    view! { <Modal name="rules" title=t!("Break it") open=use_preferences().rules_open><Contents/></Modal> }
+    view! { <Modal name="rules" title=t!("Break it") dialog=Dialog::Rules><Contents/></Modal> }
 }
 
 /// The rules in their groups, and a button that searches for a run that goes wrong without all the ticked ones.
@@ -59,7 +59,7 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     let open_counterexample = use_open();
     let RuleView { name, question, about, section } = item;
     let dispatcher = use_dispatcher();
-    let is_dialog_open = use_preferences().rules_open;
+    let dialogs = use_dialogs();
     let lecture = use_shared().by_hand;
     let is_lecture = use_is_lecture();
     let is_left_out = move || is_lecture() && lecture.read().without.contains(&name);
@@ -69,7 +69,7 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
             return;
         }
         dispatcher.send(ByHandMsg::SwitchRule(name));
-        is_dialog_open.set(false);
+        dialogs.close();
         browser::focus_once_drawn(".stage-svg");
     };
     let tick = move |event| {
@@ -107,12 +107,12 @@ fn use_is_lecture() -> impl Fn() -> bool + Copy + Send + Sync + 'static {
 
 /// Returns a function that shows a run without these rules and closes the dialog.
 fn use_open() -> impl Fn(&[&'static str]) + Copy + 'static {
+    let dialogs = use_dialogs();
     let dispatcher = use_dispatcher();
-    let prefs = use_preferences();
     move |rules| {
         let rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
         dispatcher.send(CounterexampleMsg::Open { rules, harm: false });
-        prefs.rules_open.set(false);
+        dialogs.close();
         browser::focus_once_drawn(".case-next");
     }
 }

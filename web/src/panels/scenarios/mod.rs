@@ -16,18 +16,18 @@ use web_sys::KeyboardEvent;
 
 pub use self::menu::ScenarioMenu;
 use crate::browser;
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run};
 use crate::ui::{InEnglish, Modal, TypeLogsButton, explained, sentence};
 
-/// The dialog, open while `prefs.scenarios_open` is true. It closes when a run begins.
+/// The dialog. It closes when a run begins.
 #[component]
 pub fn Scenarios() -> impl IntoView {
-    let open = use_preferences().scenarios_open;
+    let dialogs = use_dialogs();
     let run_number = use_run().view(Refresh::Event, |session| session.run().id());
     Effect::new(move |before: Option<u64>| {
         let now = run_number.get();
-        if before.is_some_and(|before| before != now) && open.get_untracked() {
-            open.set(false);
+        if before.is_some_and(|before| before != now) && dialogs.current() == Some(Dialog::Scenarios) {
+            dialogs.close();
             // If the focus returned to the button, the space bar would open the dialog again.
             browser::focus_once_drawn(".stage-svg");
         }
@@ -35,7 +35,7 @@ pub fn Scenarios() -> impl IntoView {
     });
     view! {
         <InEnglish>
-            <Modal name="scenarios" title="Scenarios" open><Contents/></Modal>
+            <Modal name="scenarios" title="Scenarios" dialog=Dialog::Scenarios><Contents/></Modal>
         </InEnglish>
     }
 }

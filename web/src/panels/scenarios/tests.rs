@@ -7,7 +7,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 
 use super::Scenarios;
-use crate::state::{Refresh, RunHandle, use_preferences, use_run};
+use crate::state::{Refresh, RunHandle, use_run};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 /// Opens the dialog, and handles its request for the script.
@@ -15,7 +15,7 @@ async fn open() -> (Mounted, RunHandle) {
     let run = RwSignal::new(None);
     let mounted = Mounted::new(move || {
         run.set(Some(use_run()));
-        use_preferences().scenarios_open.set(true);
+        use_dialogs().open(Dialog::Scenarios);
         view! { <Scenarios/> }
     });
     settled().await;

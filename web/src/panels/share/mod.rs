@@ -17,7 +17,9 @@ use mini_raft_presenter::{phrase, t, text, tr, trn};
 use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
 use crate::panels::stage::SlideLogs;
-use crate::state::{Preferences, Refresh, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::state::{
+    Dialog, Preferences, Refresh, use_dialogs, use_dispatcher, use_preferences, use_run, use_shared,
+};
 use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile};
 
 /// Chat programs refuse longer links.
@@ -27,11 +29,10 @@ const CHAT_LETTERS_MAX: usize = 2_000;
 const PANEL_NAMES: [Phrase; 3] =
     [phrase!("the logs"), phrase!("the laboratory's side panel"), phrase!("the laboratory's top bar")];
 
-/// The dialog, open while `prefs.share_open` is true.
+/// The dialog.
 #[component]
 pub fn Share() -> impl IntoView {
-    let open = use_preferences().share_open;
-    view! { <Modal name="share" title=t!("Share and save this run") open><Contents/></Modal> }
+    view! { <Modal name="share" title=t!("Share and save this run") dialog=Dialog::Share><Contents/></Modal> }
 }
 
 /// All ways to share the run. Links, embedding, files of the run and lessons need a simulation.
@@ -360,11 +361,8 @@ fn save_button(
 
 #[component]
 fn Lesson() -> impl IntoView {
-    let prefs = use_preferences();
-    let open = move |_| {
-        prefs.share_open.set(false);
-        prefs.author_open.set(true);
-    };
+    let dialogs = use_dialogs();
+    let open = move |_| dialogs.open(Dialog::Author);
     view! {
         <section>
             <h3>{t!("For teachers")}</h3>

@@ -6,19 +6,18 @@ use leptos::task::spawn_local;
 use web_sys::SubmitEvent;
 
 use crate::browser::{self, SignInError, use_connection};
-use crate::state::{effect, use_preferences};
+use crate::state::{Dialog, effect, use_dialogs};
 use crate::ui::{EnglishNote, InEnglish, Modal};
 
-/// The dialog. It is open while `prefs.sign_in_open` is true: from when the node asks for a token until it accepts
-/// one.
+/// The dialog. It opens when the node asks for a token, and closes when the node accepts one.
 #[component]
 pub fn SignIn() -> impl IntoView {
-    let open = use_preferences().sign_in_open;
+    let dialogs = use_dialogs();
     let is_locked = use_connection().is_locked;
-    effect(move || open.set(is_locked.get()));
+    effect(move || dialogs.set_open(Dialog::SignIn, is_locked.get()));
     view! {
         <InEnglish>
-            <Modal name="sign-in" title="Sign in to this cluster" open><EnglishNote/><TokenForm/></Modal>
+            <Modal name="sign-in" title="Sign in to this cluster" dialog=Dialog::SignIn><EnglishNote/><TokenForm/></Modal>
         </InEnglish>
     }
 }

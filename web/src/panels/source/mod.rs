@@ -11,7 +11,7 @@ use mini_raft_presenter::panels::source::view::source_view;
 use mini_raft_presenter::t;
 
 use crate::browser::{Connection, language, use_connection};
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run};
+use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run};
 
 /// Shows the source in a word. Buttons start to watch a real cluster, or return to its present from an earlier moment.
 #[component]
@@ -20,7 +20,7 @@ pub fn Source() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let source = Memo::new(move |_| view.read().source);
     let connection @ Connection { node, is_locked, .. } = use_connection();
-    let sign_in_open = use_preferences().sign_in_open;
+    let dialogs = use_dialogs();
     // `now` is false while the user looks at the past of a real cluster.
     let can_return_to_now = move || matches!(source.get(), RunSource::Live { now: false, .. });
     let can_watch =
@@ -48,7 +48,7 @@ pub fn Source() -> impl IntoView {
                 <button lang=language() type="button" on:click=watch>{t!("Watch the cluster")}</button>
             </Show>
             <Show when=move || is_locked.get()>
-                <button lang=language() type="button" aria-haspopup="dialog" on:click=move |_| sign_in_open.set(true)>
+                <button lang=language() type="button" aria-haspopup="dialog" on:click=move |_| dialogs.open(Dialog::SignIn)>
                     {t!("Sign in")}
                 </button>
             </Show>

@@ -12,7 +12,7 @@ use super::lease::LeaseBars;
 use super::note::Note;
 use crate::browser;
 use crate::panels::what_if::WhatIf;
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{CloseButton, around, explained, glossary_tooltip};
 
 /// The note, the legend, and the buttons that act on the whole cluster.
@@ -24,7 +24,7 @@ pub fn Footer() -> impl IntoView {
     let stage = use_shared().stage;
     let is_drawing = use_shared().is_drawing;
     let dispatcher = use_dispatcher();
-    let rules_open = use_preferences().rules_open;
+    let dialogs = use_dialogs();
     // A recording or a real cluster does not allow every action. `forbids` returns the reason, or an empty text.
     let is_impossible = move |msg: &ClusterMsg| !stage.read().source.why_forbidden(msg).is_empty();
     let shared = use_shared();
@@ -101,7 +101,7 @@ pub fn Footer() -> impl IntoView {
                     title=t!("See what happens without a rule of Raft (!)")
                     aria-haspopup="dialog"
                     hidden=move || !shared.shows(Part::WhatIf)
-                    on:click=move |_| rules_open.set(true)
+                    on:click=move |_| dialogs.open(Dialog::Rules)
                 >
                     {t!("Break it …")}
                 </button>

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use mini_raft_presenter::t;
 
 use crate::browser::{self, ENGLISH, Language};
-use crate::state::{LanguageChoice, use_preferences};
+use crate::state::{Dialog, LanguageChoice, use_dialogs};
 use crate::ui::{CloseButton, Glyph, Icon};
 
 /// The button and its menu, if there is anything to choose. On a phone, the menu also stands in for Share and Help.
@@ -29,7 +29,6 @@ pub(super) fn LanguageMenu() -> impl IntoView {
             </li>
         }
     };
-    let prefs = use_preferences();
     let others: Vec<_> = browser::languages()
         .iter()
         .map(|language| item(language.tag(), language.name(), language.remark()))
@@ -51,8 +50,8 @@ pub(super) fn LanguageMenu() -> impl IntoView {
                     <h2 id="language-menu-title"><span class="off-phone">{t!("Language")}</span><span class="on-phone">{t!("Menu")}</span></h2>
                     <CloseButton popover="language-menu"/>
                 </header>
-                {dialog_button(t!("Share and save"), prefs.share_open)}
-                {dialog_button(t!("Help"), prefs.help_open)}
+                {dialog_button(t!("Share and save"), Dialog::Share)}
+                {dialog_button(t!("Help"), Dialog::Help)}
                 <h3 class="on-phone">{t!("Language")}</h3>
                 <ul>{item(ENGLISH.to_owned(), "English".to_owned(), String::new())}{others}</ul>
             </div>
@@ -61,11 +60,12 @@ pub(super) fn LanguageMenu() -> impl IntoView {
 }
 
 /// An item of the phone's menu that opens a dialog.
-fn dialog_button(name: &'static str, open: RwSignal<bool>) -> impl IntoView {
+fn dialog_button(name: &'static str, dialog: Dialog) -> impl IntoView {
+    let dialogs = use_dialogs();
     let choose = move |_| {
         // The dialog gives the focus back when it closes, and the menu is gone by then.
         browser::focus(".language-open");
-        open.set(true);
+        dialogs.open(dialog);
     };
     view! {
         <button class="on-phone" type="button" popovertarget="language-menu" popovertargetaction="hide" aria-haspopup="dialog" on:click=choose>

@@ -18,11 +18,12 @@ use super::scenarios::ScenarioMenu;
 use super::source::Source;
 use crate::browser;
 use crate::panels::lesson::SkipToLesson;
-use crate::state::{remember_view, use_dispatcher, use_preferences, use_shared};
+use crate::state::{Dialog, remember_view, use_dialogs, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{Glyph, Icon};
 
 #[component]
 pub fn TopBar() -> impl IntoView {
+    let dialogs = use_dialogs();
     let prefs = use_preferences();
     let shared = use_shared();
     let has_all = move || shared.shows(Part::Laboratory);
@@ -48,7 +49,7 @@ pub fn TopBar() -> impl IntoView {
                     type="button"
                     aria-label=t!("Share and save")
                     aria-haspopup="dialog"
-                    on:click=move |_| prefs.share_open.set(true)
+                    on:click=move |_| dialogs.open(Dialog::Share)
                 >
                     <Icon glyph=Glyph::Share/>
                     <span>{t!("Share")}</span>
@@ -59,7 +60,7 @@ pub fn TopBar() -> impl IntoView {
                     aria-label=t!("Help")
                     title=t!("Help (?)")
                     aria-haspopup="dialog"
-                    on:click=move |_| prefs.help_open.set(true)
+                    on:click=move |_| dialogs.open(Dialog::Help)
                 >
                     "?"
                 </button>

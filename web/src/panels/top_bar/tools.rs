@@ -7,7 +7,7 @@ use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg};
 use web_sys::{MouseEvent, SubmitEvent};
 
 use crate::panels::timeline::TimeTools;
-use crate::state::{ColourTheme, effect, use_dispatcher, use_preferences, use_shared};
+use crate::state::{ColourTheme, Dialog, effect, use_dialogs, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{CloseButton, Glyph, Icon, InEnglish, TypeLogsButton, glossary_tooltip, target_of};
 
 /// The error message for an invalid seed.
@@ -53,8 +53,8 @@ fn Menu() -> impl IntoView {
             <header role="none"><h2>"Tools"</h2><CloseButton popover="tools"/></header>
             <section>
                 <h3>"Run"</h3>
-                {dialog_button("Library, script and files", prefs.scenarios_open)}
-                {dialog_button("Lessons", prefs.course_open)}
+                {dialog_button("Library, script and files", Dialog::Scenarios)}
+                {dialog_button("Lessons", Dialog::Course)}
                 <TypeLogsButton/>
                 {timer_button(ClusterMsg::SplitVote, "Force a split vote", "Let two servers ask for votes at once")}
                 {timer_button(ClusterMsg::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
@@ -73,8 +73,9 @@ fn Menu() -> impl IntoView {
     }
 }
 
-fn dialog_button(name: &'static str, open: RwSignal<bool>) -> impl IntoView {
-    view! { <button type="button" aria-haspopup="dialog" on:click=move |_| open.set(true)>{name}</button> }
+fn dialog_button(name: &'static str, dialog: Dialog) -> impl IntoView {
+    let dialogs = use_dialogs();
+    view! { <button type="button" aria-haspopup="dialog" on:click=move |_| dialogs.open(dialog)>{name}</button> }
 }
 
 /// The field for the seed. An invalid seed is refused, and the run continues.

@@ -15,20 +15,19 @@ use mini_raft_presenter::session::PageFile;
 
 use self::grid::Grid;
 use crate::browser;
-use crate::state::{is_small_window, use_dispatcher, use_preferences};
+use crate::state::{Dialog, is_small_window, use_dialogs, use_dispatcher, use_preferences};
 use crate::ui::{CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, SaveOneFile};
 
 /// The text field grows with its text between these numbers of lines.
 const ROWS_MIN: usize = 4;
 const ROWS_MAX: usize = 10;
 
-/// The dialog, open while `prefs.typed_logs_open` is true.
+/// The dialog.
 #[component]
 pub fn TypedLogs() -> impl IntoView {
-    let open = use_preferences().typed_logs_open;
     view! {
         <InEnglish>
-            <Modal name="typed-logs" title="Type logs" open><EnglishNote/><Contents/></Modal>
+            <Modal name="typed-logs" title="Type logs" dialog=Dialog::TypedLogs><EnglishNote/><Contents/></Modal>
         </InEnglish>
     }
 }
@@ -170,13 +169,13 @@ fn list_items(lines: &[String]) -> impl IntoView + use<> {
 #[component]
 fn PlayButton(start: Start, editor: Editor) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let open = use_preferences().typed_logs_open;
+    let dialogs = use_dialogs();
     let play = move |_| {
         dispatcher.send(match scenario(&editor.text.read_untracked(), start) {
             Some(scenario) => Msg::OpenScenario(Box::new(scenario)),
             None => Msg::Warn(strings::NOT_PLAYABLE),
         });
-        open.set(false);
+        dialogs.close();
         // If the focus returned to the button that opened the dialog, the space bar would open it again.
         browser::focus_once_drawn(".stage-svg");
     };

@@ -9,12 +9,13 @@ use mini_raft_presenter::panels::what_if::view::Overlay;
 use mini_raft_presenter::t;
 use mini_raft_presenter::text::lesson::ANSWER_FIRST;
 
-use crate::state::{use_preferences, use_shared};
+use crate::state::{Dialog, use_dialogs, use_preferences, use_shared};
 use crate::ui::{CloseButton, glossary_tooltip};
 
 /// A button, and the list of switches that it opens.
 #[component]
 pub fn WhatIf() -> impl IntoView {
+    let dialogs = use_dialogs();
     let prefs = use_preferences();
     // While a lesson waits for an answer, the overlays could give it away.
     let has_open_question = use_shared().has_open_question;
@@ -38,7 +39,7 @@ pub fn WhatIf() -> impl IntoView {
                 type="button"
                 popovertarget="what-if"
                 popovertargetaction="hide"
-                on:click=move |_| prefs.odds_open.set(true)
+                on:click=move |_| dialogs.open(Dialog::Odds)
             >
                 {t!("Odds: a thousand futures from here")}
             </button>
