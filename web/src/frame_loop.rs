@@ -125,6 +125,9 @@ impl FrameScheduler {
     fn draw(self: &Rc<Self>, now_ms: f64) {
         self.is_requested.set(false);
         let (next, due) = self.run.update(|session| self.frame_loop.borrow_mut().frame(session, now_ms));
+        if due.contains(&Refresh::Text) {
+            browser::catch_focus();
+        }
         for pace in due {
             self.run.refresh(pace);
         }

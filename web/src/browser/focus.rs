@@ -1,6 +1,6 @@
 //! Moves the focus, and follows its moves.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 
 use leptos::prelude::{document, queue_microtask, request_animation_frame, window};
 use leptos::task::spawn_local;
@@ -11,6 +11,17 @@ use super::{delay, find, find_all, listen, reveal};
 
 /// The stage. It gets the focus only in place of an element that disappears.
 const STAGE: &str = ".stage-svg";
+/// For a region of the page, the element that takes the focus if one in that region disappears. Elsewhere, and if the
+/// region has disappeared too, the stage takes it.
+const FALLBACKS: [(&str, &str); 7] = [
+    ("dialog", "dialog[open]"),
+    ("#branches", "#branches"),
+    (".lesson", ".lesson-next"),
+    (".experiment", ".experiment"),
+    (".logs", ".log-scroll"),
+    (".panel", ".panel:not([hidden])"),
+    (".playback", ".time-track, .moves button"),
+];
 /// The elements that the space bar may press.
 const CONTROLS: &str = "button, a, summary, select, input, [role=tab]";
 
@@ -38,18 +49,45 @@ pub fn focus_first_once_drawn(selectors: &'static [&'static str]) {
     }));
 }
 
-/// Moves the focus to the first element that matches the selector, if the `Msg`s sent so far remove the element that
-/// has the focus now.
-pub fn catch_focus(selector: &'static str) {
-    let is_lost = || document().active_element() == document().body().map(Into::into);
-    // Some browsers do not focus a clicked button. Then there is no focus to lose.
-    if !is_lost() {
-        once_drawn(Box::new(move || {
-            if is_lost() {
-                move_focus(selector, true);
-            }
-        }));
+/// Once the page shows the current changes, moves the focus to a [fallback](FALLBACKS) if they have removed, hidden or
+/// disabled its element. Otherwise a keyboard user would have to start again at the top of the page.
+pub fn catch_focus() {
+    if LAST_FOCUS.with_borrow(Option::is_some) {
+        once_drawn(Box::new(move_lost_focus));
     }
+}
+
+fn move_lost_focus() {
+    if !is_focus_lost() {
+        return;
+    }
+    let Some((element, fallback)) = LAST_FOCUS.take() else { return };
+    // The user has clicked beside the element, or has left the frame.
+    if is_usable(&element) || !document().has_focus().unwrap_or(false) {
+        return;
+    }
+    move_focus(fallback, true);
+    if is_focus_lost() {
+        move_focus(STAGE, true);
+    }
+}
+
+fn is_focus_lost() -> bool {
+    document().active_element().is_none_or(|active| active.matches("body, :disabled").unwrap_or(false))
+}
+
+fn is_usable(element: &Element) -> bool {
+    let is_drawn = element.get_bounding_client_rect().width() > 0.0;
+    is_drawn && !element.matches(":disabled").unwrap_or(false)
+}
+
+fn fallback_of(element: &Element) -> &'static str {
+    for (region, fallback) in FALLBACKS {
+        if matches!(element.closest(region), Ok(Some(_))) {
+            return fallback;
+        }
+    }
+    STAGE
 }
 
 /// Moves the focus by `step` enabled buttons in this menu, and wraps around at its ends. If no button has the focus,
@@ -105,6 +143,8 @@ enum InputDevice {
 thread_local! {
     /// `None` while only the page or the browser can move the focus.
     static INPUT_DEVICE: Cell<Option<InputDevice>> = const { Cell::new(None) };
+    /// The element that had the focus last, and its fallback. Once it is removed, its region is no longer known.
+    static LAST_FOCUS: RefCell<Option<(Element, &'static str)>> = const { RefCell::new(None) };
     /// Whether the page itself is moving the focus. It then decides whether to scroll.
     static IS_GIVEN: Cell<bool> = const { Cell::new(false) };
 }
@@ -124,9 +164,11 @@ pub fn follow_focus() {
         spawn_local(async {
             let _ = later.await;
             INPUT_DEVICE.set(None);
+            catch_focus();
         });
     });
     on_window("keydown", |_| INPUT_DEVICE.set(Some(InputDevice::Keyboard)));
+    on_window("keyup", |_| catch_focus());
     on_window("blur", |event| {
         // The window itself has lost the focus.
         if event.target() == event.current_target() {
@@ -135,6 +177,7 @@ pub fn follow_focus() {
     });
     on_window("focusin", |event| {
         let Some(focused) = element_of(&event) else { return };
+        LAST_FOCUS.set(Some((focused.clone(), fallback_of(&focused))));
         if let Some(means) = INPUT_DEVICE.get() {
             mark(&focused, means);
         }

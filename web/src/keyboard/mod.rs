@@ -153,8 +153,6 @@ fn perform(
             // The focus follows the selection, so that the next letter and the next Tab start from there.
             match msg {
                 Msg::Selection(SelectionMsg::Select(Selection::Node(node))) => focus_by_digit(node),
-                // The menu closes, and its items with it.
-                Msg::MenuKey { .. } => browser::catch_focus(".stage-svg"),
                 Msg::Selection(SelectionMsg::StepMessage(_)) => {
                     browser::focus_once_drawn(".message-card:not(:focus-within)")
                 }

@@ -89,11 +89,3 @@ pub fn is_press(event: &Event) -> bool {
 pub fn target_of(event: &Event) -> Option<Element> {
     event.target()?.dyn_into().ok()
 }
-
-/// Moves the focus to the first element that matches the selector, if no element has the focus because the focused one
-/// was removed.
-pub fn catch_focus(selector: &str) {
-    if document().active_element() == document().body().map(Into::into) {
-        browser::focus(selector);
-    }
-}

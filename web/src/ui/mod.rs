@@ -26,9 +26,7 @@ pub use copy_field::CopyField;
 pub use english::{EnglishNote, InEnglish};
 pub use entry::{Entry, EntryKey, Terms, known_as, ram, update_attributes};
 pub use faq_button::FaqButton;
-pub use focus::{
-    Press, catch_focus, focus_by_digit, focus_node, is_press, pressable, shows_focus, target_of,
-};
+pub use focus::{Press, focus_by_digit, focus_node, is_press, pressable, shows_focus, target_of};
 pub use icon::{Glyph, Icon};
 pub use link_sliders::LinkSliders;
 pub use list::For;

@@ -14,10 +14,7 @@ use crate::ui::{For, named, sentence, watch_size};
 #[component]
 pub fn ByHandButton() -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let begin = move |_| {
-        dispatcher.send(ByHandMsg::Begin);
-        browser::focus_once_drawn(".stage-svg");
-    };
+    let begin = move |_| dispatcher.send(ByHandMsg::Begin);
     let title = t!("For a lecture: the run waits, and you choose each leader, or deliver each message");
     view! { <button class="by-hand-open" type="button" title=title on:click=begin>{t!("Teach by hand")}</button> }
 }
@@ -34,10 +31,7 @@ pub fn MoveCaption() -> impl IntoView {
         (words.clone(), view.offer.clone())
     });
     let suggested_move_button = move |(name, wanted): (String, Move)| {
-        let make = move |_| {
-            dispatcher.send(ByHandMsg::Make(wanted.clone()));
-            browser::catch_focus(".stage-svg");
-        };
+        let make = move |_| dispatcher.send(ByHandMsg::Make(wanted.clone()));
         view! { " " <button type="button" on:click=make>{sentence(name)}</button> }
     };
     view! {
@@ -83,10 +77,7 @@ fn checked_line(Line { rule, values, sign }: Line, is_deciding: bool) -> impl In
 pub fn MoveNote() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let view = use_shared().by_hand;
-    let to_play = move |_| {
-        dispatcher.send(Msg::SwitchView(PageView::Play));
-        browser::focus_once_drawn(".stage-svg");
-    };
+    let to_play = move |_| dispatcher.send(Msg::SwitchView(PageView::Play));
     view! {
         <p class="move-note">
             {move || sentence(&view.read().caption)}
@@ -137,17 +128,14 @@ pub fn Moves() -> impl IntoView {
     let next = move |_| {
         dispatcher.send(PlaybackMsg::StepKeyMoment(Direction::Next));
         browser::reveal_stage();
-        browser::catch_focus(".stage-svg");
     };
     let deliver_all = move |_| {
         dispatcher.send(ByHandMsg::Make(Move::Small(SmallMove::DeliverAll)));
         browser::reveal_stage();
-        browser::catch_focus(".stage-svg");
     };
     let let_it_run = move |_| {
         dispatcher.send(ByHandMsg::LetItRun);
         browser::reveal_stage();
-        browser::focus_once_drawn(".stage-svg");
     };
     view! {
         <div class="moves">
@@ -178,10 +166,7 @@ pub fn places(node: u32, column: impl Fn(u64) -> Option<u64> + Copy + Send + Syn
     let button = move |Place { index, is_taken, makes, label, .. }| {
         let words =
             if matches!(makes, Move::Append { .. }) { t!("add an entry") } else { t!("copy up to here") };
-        let make = move |_| {
-            dispatcher.send(ByHandMsg::Make(makes.clone()));
-            browser::catch_focus(".log-scroll");
-        };
+        let make = move |_| dispatcher.send(ByHandMsg::Make(makes.clone()));
         view! {
             <span class="place" role="gridcell" data-taken=is_taken style:grid-column=move || column(index).map(|line| format!("{line} / span 1"))>
                 <button type="button" aria-label=move || named(&label) data-words=words on:click=make></button>

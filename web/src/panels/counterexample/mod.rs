@@ -35,11 +35,7 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
     let cards = Memo::new(move |_| view.read().cards.clone());
     let is_searching = Memo::new(move |_| view.read().search.is_some());
     let search = Signal::derive(move || view.read().search.clone().unwrap_or_default());
-    let leave = move |_| {
-        send(CounterexampleMsg::Leave);
-        // The focused button disappears with the card.
-        browser::focus_once_drawn(".stage-svg");
-    };
+    let leave = move |_| send(CounterexampleMsg::Leave);
     let text = NodeRef::<html::Div>::new();
     let is_broken =
         use_run().view(Refresh::Event, |session| session.counterexamples.is_broken(session.run()));

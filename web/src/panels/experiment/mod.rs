@@ -44,8 +44,6 @@ pub fn Experiment() -> impl IntoView {
         } else if let Some(lesson) = lesson.get_untracked() {
             open(lesson);
         }
-        // The button disappears while there is only something to watch.
-        browser::catch_focus(".experiment");
         browser::reveal_stage();
     };
     let dot = move |position: usize| {

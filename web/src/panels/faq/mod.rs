@@ -75,7 +75,6 @@ pub fn TakeOverButton() -> impl IntoView {
         dispatcher.send(Msg::SwitchView(PageView::Play));
         dispatcher.send(PlaybackMsg::Play);
         browser::reveal_stage();
-        browser::focus_once_drawn(".stage-svg");
     };
     view! { <p class="learn-more"><button type="button" on:click=take_over>{t!("Try it yourself")}</button></p> }
 }

@@ -174,7 +174,6 @@ fn StartOver() -> impl IntoView {
     let again = move |_| {
         send(CourseMsg::StartOver);
         browser::reveal_stage();
-        browser::catch_focus(MAIN_BUTTON);
     };
     view! { <button class="link" type="button" title=t!("Begin this step again") on:click=again>{t!("Start over")}</button> }
 }
@@ -253,11 +252,7 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
 fn Links(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
     let shared = use_shared();
-    let turn = move |direction| {
-        send(CourseMsg::Turn(direction));
-        // The link may disappear or be disabled.
-        browser::catch_focus(MAIN_BUTTON);
-    };
+    let turn = move |direction| send(CourseMsg::Turn(direction));
     let shows_everything = move || view.read().shows_everything == Some(true);
     let toggle = move |_| send(CourseMsg::ShowEverything(!untrack(shows_everything)));
     let to_form = move |_| browser::focus(".request :is(select, input)");

@@ -57,7 +57,6 @@ impl Controls {
             self.dispatcher.select(Selection::Nothing);
         }
         self.focus.set(Focus::default());
-        browser::catch_focus(".log-scroll");
     }
 
     pub(super) fn click(self, event: &Event) {

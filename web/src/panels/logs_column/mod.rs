@@ -16,7 +16,6 @@ use super::logs::Logs;
 use super::settings::TimerSettings;
 use super::stage::Footer;
 use super::state_machines::ServerData;
-use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::TypeLogsButton;
 
@@ -56,11 +55,7 @@ fn Headline() -> impl IntoView {
     let is_by_hand = use_shared().is_by_hand;
     let by_hand = use_shared().by_hand;
     let is_after_move = move || by_hand.read().current > 0;
-    let go_back = move |_| {
-        dispatcher.send(LibraryMsg::LoadPlayScenario);
-        // The focused button disappears.
-        browser::focus_once_drawn(".stage-svg");
-    };
+    let go_back = move |_| dispatcher.send(LibraryMsg::LoadPlayScenario);
     let name = move || scenario.with(|scenario| scenario.names[scenario.current].clone());
     let other_run = move || {
         view! {
@@ -92,9 +87,7 @@ fn AddServerButton() -> impl IntoView {
     let count = Memo::new(move |_| shared.stage.read().nodes.len() as u32);
     let is_offered = move || shared.shows(Part::Members) && count.get() < NODES_MAX;
     let add = move |_| {
-        dispatcher.send(ClusterMsg::Member { node: count.get_untracked(), change: MemberChange::Add });
-        // The button disappears with the last server that fits.
-        browser::catch_focus(".stage-svg");
+        dispatcher.send(ClusterMsg::Member { node: count.get_untracked(), change: MemberChange::Add })
     };
     view! {
         <Show when=is_offered><button class="add-server" type="button" on:click=add>{t!("Add a server")}</button></Show>

@@ -10,7 +10,6 @@ use mini_raft_presenter::panels::network::view::{NODES_MAX, NetworkView, network
 use mini_raft_presenter::session::PageSession;
 
 use super::settings::Settings;
-use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::{LinkSliders, Term, explained, sentence};
 
@@ -54,9 +53,7 @@ fn AddNode(next: Signal<u32>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let is_full = move || next.get() >= NODES_MAX;
     let add = move |_| {
-        dispatcher.send(ClusterMsg::Member { node: next.get_untracked(), change: MemberChange::Add });
-        // At the maximum number of nodes, the button is disabled, so the focus has to move.
-        browser::catch_focus("#panel-network");
+        dispatcher.send(ClusterMsg::Member { node: next.get_untracked(), change: MemberChange::Add })
     };
     view! { <button disabled=is_full on:click=add>{move || sentence(format!("Add node-{}", next.get()))}</button> }
 }

@@ -42,8 +42,6 @@ fn Card(view: NoticeView) -> impl IntoView {
             for msg in &offered {
                 dispatcher.send(msg.clone());
             }
-            // The focused button disappears with the notice, so the focus has to move.
-            browser::focus_once_drawn(".stage-svg");
         };
         view! { <button type="button" on:click=take>{named(&name)}</button> }
     };

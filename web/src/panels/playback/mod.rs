@@ -106,11 +106,7 @@ pub fn Steps(
 fn Undo() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let timeline = use_shared().timeline;
-    let undo = move |_| {
-        dispatcher.send(BranchMsg::Undo);
-        // The button loses the focus when nothing is left to undo.
-        browser::catch_focus(".time-track, .moves button");
-    };
+    let undo = move |_| dispatcher.send(BranchMsg::Undo);
     view! {
         <button type="button" title=t!("Undo the last action (Ctrl Z)") disabled=move || !timeline.read().can_undo on:click=undo>
             {t!("Undo")}
@@ -123,11 +119,7 @@ fn Undo() -> impl IntoView {
 fn Redo() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let timeline = use_shared().timeline;
-    let redo = move |_| {
-        dispatcher.send(BranchMsg::Redo);
-        // The button loses the focus when nothing is left to redo.
-        browser::catch_focus(".time-track, .moves button");
-    };
+    let redo = move |_| dispatcher.send(BranchMsg::Redo);
     view! {
         <button class="redo" type="button" title=t!("Redo the move (Ctrl Y)") disabled=move || !timeline.read().can_redo on:click=redo>
             {t!("Redo")}

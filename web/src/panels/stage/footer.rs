@@ -10,7 +10,6 @@ use mini_raft_presenter::t;
 
 use super::lease::LeaseBars;
 use super::note::Note;
-use crate::browser;
 use crate::panels::what_if::WhatIf;
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{CloseButton, around, explained, glossary_tooltip};
@@ -30,19 +29,12 @@ pub fn Footer() -> impl IntoView {
     let shared = use_shared();
     let is_laboratory = move || shared.shows(Part::Laboratory);
     let has_no_cuts = Memo::new(move |_| !stage.read().lanes.iter().any(|lane| lane.cut));
-    let heal = move |_| {
-        dispatcher.send(ClusterMsg::HealAll);
-        // The button disappears when nothing is left to heal, and would lose the focus.
-        browser::focus(".stage-svg");
-    };
+    let heal = move |_| dispatcher.send(ClusterMsg::HealAll);
     let view = use_preferences().view;
     let is_play = move || view.get() == PageView::Play;
     let may_split = move || !is_impossible(&ClusterMsg::Partition(Vec::new())) && shared.shows(Part::Cuts);
     let minority = use_run().view(Refresh::Event, |session| small_side(session.world()));
-    let split = move |_| {
-        dispatcher.send(ClusterMsg::Partition(minority.get_untracked()));
-        browser::focus(".stage-svg");
-    };
+    let split = move |_| dispatcher.send(ClusterMsg::Partition(minority.get_untracked()));
     // Translators: these buttons are narrow on a phone. Keep them short.
     let draw_button_label = move || match (is_drawing.get(), is_laboratory()) {
         (true, _) => t!("Draw a line now"),

@@ -1,7 +1,6 @@
 //! The card of the selected message, with its kind and the actions on it. The inspector shows the message's fields.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::cluster_view::menu::MenuItem;
 use mini_raft_presenter::cluster_view::nodes::StageView;
@@ -12,7 +11,7 @@ use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 
 use crate::state::{use_dispatcher, use_inspect, use_preferences, use_shared};
-use crate::ui::{For, catch_focus, explained};
+use crate::ui::{For, explained};
 
 /// The longest delay that the user can add to a message.
 const DELAY_MS_MAX: u32 = 60_000;
@@ -50,8 +49,6 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
             message.read().title.clone()
         }
     });
-    // The card disappears after this call, and the focused element with it. The stage then catches the focus.
-    on_cleanup(|| spawn_local(async { catch_focus(".stage-svg") }));
     view! {
         <section
             class="popover message-card"

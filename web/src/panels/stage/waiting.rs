@@ -33,7 +33,6 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
         begin_move(press.by_keyboard);
         open.set(None);
         dispatcher.send(ClusterMsg::Release(id));
-        browser::catch_focus(".stage-svg");
     };
     // A stack is what one link shows. Its latest messages are pills, and its button stands for all the others.
     let stack = move |Stack { link, form, pills, menu: (words, area), angle, font, .. }| {

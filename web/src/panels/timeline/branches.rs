@@ -6,12 +6,8 @@ use mini_raft_presenter::panels::timeline::view::{BranchView, TimelineView};
 use mini_raft_presenter::shared::Micros;
 use mini_raft_presenter::text::moment;
 
-use crate::browser;
 use crate::state::use_dispatcher;
 use crate::ui::{CloseButton, For, named};
-
-/// The selector of the open list. The list gets the focus when the row that had it is rendered again.
-const LIST: &str = "#branches:popover-open";
 
 #[component]
 pub(super) fn BranchesButton(view: Memo<TimelineView>) -> impl IntoView {
@@ -45,10 +41,7 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
         view.read().branches.iter().find(|other| other.branch == branch).cloned().unwrap_or_default()
     });
     let custom_name = Memo::new(move |_| latest.read().custom_name.clone());
-    let rename = move |event| {
-        dispatcher.send(BranchMsg::Rename { branch, name: event_target_value(&event) });
-        browser::catch_focus(LIST);
-    };
+    let rename = move |event| dispatcher.send(BranchMsg::Rename { branch, name: event_target_value(&event) });
     view! {
         <li data-branch-row=name.clone() data-present=is_present.to_string()>
             <input
@@ -73,10 +66,7 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
 #[component]
 fn BranchButtons(branch: u32, name: String) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let send = move |msg: Msg| {
-        dispatcher.send(msg);
-        browser::catch_focus(LIST);
-    };
+    let send = move |msg: Msg| dispatcher.send(msg);
     let compare = Comparison { branch, at_ends: false };
     // Deletion cannot be undone, so it takes two clicks.
     let awaits_confirmation = RwSignal::new(false);
