@@ -4,10 +4,10 @@ use leptos::mount::mount_to_body;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::links::fragment;
-use mini_raft_presenter::msg::{Msg, PageView, Selection};
+use mini_raft_presenter::msg::{Embedding, Msg, PageView, Projector, Selection};
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
 use mini_raft_presenter::panels::speech::page_title;
-use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::session::{Feature, Narration, PageSession};
 use mini_raft_presenter::t;
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
@@ -44,7 +44,7 @@ use crate::panels::top_bar::TopBar;
 use crate::panels::typed_logs::TypedLogs;
 use crate::state::{
     Dialogs, Dispatcher, LanguageChoice, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress,
-    set_root_attribute, use_dialogs, use_dispatcher, use_preferences, use_run, use_shared,
+    remembered_view, set_root_attribute, use_dialogs, use_dispatcher, use_run, use_shared,
 };
 use crate::ui::{For, InEnglish, MoreBelow, watch_size};
 use crate::{frame_loop, keyboard};
@@ -69,9 +69,9 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         prefs.persist();
         let dispatcher = Dispatcher::default();
         let connection = Connection::new(node, dispatcher);
-        let view = view_of_address().unwrap_or(prefs.view.get_untracked());
-        prefs.view.set(view);
+        let view = view_of_address().unwrap_or_else(remembered_view);
         let run = RunHandle::new(PageSession::in_view(view, prefs.speed.get_untracked()));
+        follow_layout(run, dispatcher);
         if let Some(watch) = connection.connect_msg()
             && !address_names_a_run()
         {
@@ -94,9 +94,8 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         if let Some(node) = tapped {
             dispatcher.select(Selection::Node(node));
         }
-        follow_layout(prefs);
-        follow_view(run, prefs);
-        follow_title(run, prefs);
+        follow_screen();
+        follow_title(run, view);
         browser::follow_focus();
         browser::explain_terms();
         browser::submit_forms();
@@ -138,8 +137,6 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     // The last announcement may be in another language.
     news.set(String::new());
     let shared = use_shared();
-    let Preferences { view, embedded: is_embedded, .. } = use_preferences();
-    let has_moves = move || shared.is_by_hand.get();
     let panels = move || if shared.shows(Part::Laboratory) { "all" } else { "few" };
     let subject =
         move || (shared.are_logs_the_subject.get() && !shared.shows(Part::Laboratory)).then_some("logs");
@@ -152,13 +149,13 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     view! {
         <div
             class="page"
-            class:has-moves=move || has_moves() && !shared.shows(Part::Laboratory)
+            class:has-moves=move || shared.has(Feature::Moves)
             class:has-many-servers=move || has_many_servers.get()
             class:has-description=move || !description.read().is_empty()
             class:has-data=move || shared.has_data_table.get()
             data-panels=panels
             data-subject=subject
-            data-message-log=move || shared.shows_message_log().then_some("")
+            data-message-log=move || shared.has(Feature::Findings).then_some("")
             style=("--foot-height", move || format!("{}px", foot_height.get()))
             data-drawer=move || drawer.name()
             on:click=move |click| drawer.close_after_click(&click)
@@ -172,10 +169,10 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             <section class="foot" aria-label=t!("Controls") use:watch_size=foot_resized>
                 <Playback/>
                 <DrawerButtons open=drawer/>
-                <Show when=move || has_moves() && !shared.shows(Part::Laboratory) fallback=Timeline><Moves/></Show>
-                <Show when=move || view.get() == PageView::Play && !has_moves() && !is_embedded.get()><ByHandButton/></Show>
-                <Show when=move || is_embedded.get()><FullPage/></Show>
-                <Show when=move || view.get() == PageView::Play><LearnButton/></Show>
+                <Show when=move || shared.has(Feature::Moves) fallback=Timeline><Moves/></Show>
+                <Show when=move || shared.has(Feature::TeachByHand)><ByHandButton/></Show>
+                <Show when=move || shared.has(Feature::FullPageLink)><FullPage/></Show>
+                <Show when=move || shared.has(Feature::LearnButton)><LearnButton/></Show>
                 <Show when=move || shared.faq_entry.read().is_some()><TakeOverButton/></Show>
             </section>
             <MoreBelow/>
@@ -199,11 +196,11 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
 /// The card of a lesson, of a counterexample or of a message log, if there is one.
 #[component]
 fn Cards() -> impl IntoView {
-    let view = use_preferences().view;
+    let shared = use_shared();
     view! {
         <Lesson/>
         <Findings/>
-        <Show when=move || view.get() == PageView::Learn fallback=Counterexample><CourseStart/></Show>
+        <Show when=move || shared.has(Feature::CourseStart) fallback=Counterexample><CourseStart/></Show>
     }
 }
 
@@ -211,39 +208,23 @@ fn Cards() -> impl IntoView {
 #[component]
 fn Run(description: Memo<String>) -> impl IntoView {
     let shared = use_shared();
-    let view = use_preferences().view;
-    let is_embedded = use_preferences().embedded;
     let is_laboratory = move || shared.shows(Part::Laboratory);
     let figure = use_run().view(Refresh::Event, figure);
-    let has_case = use_run().steady_view(|session| session.counterexample().is_some());
-    let words = move || {
-        let view = view.get();
-        if shared.shows_message_log() {
-            return Some(Line().into_any());
-        }
-        match view {
-            PageView::Play if shared.is_by_hand.get() => Some(MoveCaption().into_any()),
-            PageView::Laboratory if shared.is_by_hand.get() => Some(MoveNote().into_any()),
-            PageView::Play | PageView::Laboratory if !has_case.get() => Some(Caption().into_any()),
-            PageView::Learn if shared.faq_entry.read().is_some() => Some(Caption().into_any()),
-            _ => None,
-        }
-    };
     view! {
         <main class="run" class:has-answer=move || shared.faq_entry.read().is_some() && !is_laboratory() inert=move || figure.get() == Some(QuestionFigure::Logs)>
             // An embedded page may lack the top bar, which has the first heading.
-            <Show when=move || is_embedded.get()><h1 class="for-screen-readers" translate="no">"Mini-Raft"</h1></Show>
+            <Show when=move || shared.screen.get().embedding != Embedding::None><h1 class="for-screen-readers" translate="no">"Mini-Raft"</h1></Show>
             <Stage/>
-            <div class="words">{words}<Intro description/></div>
+            <div class="words"><Narrator/><Intro description/></div>
             <div class="beside" inert=move || figure.get().is_some()>
                 <Show when=is_laboratory fallback=LogsColumn>
                     <InEnglish><Logs/></InEnglish>
-                    <Show when=move || !shared.shows_message_log() && !is_embedded.get()><ServerData/></Show>
+                    <Show when=move || shared.has(Feature::DataBelowLogs)><ServerData/></Show>
                     <Footer/>
-                    <Show when=move || shared.shows_message_log() fallback=Sidebar><MessageLogSide/></Show>
+                    <Show when=move || shared.has(Feature::Findings) fallback=Sidebar><MessageLogSide/></Show>
                 </Show>
                 <div class="requests">
-                    <Show when=move || !shared.shows_message_log()><RequestForm/></Show>
+                    <Show when=move || shared.has(Feature::RequestForm)><RequestForm/></Show>
                     <Show when=move || !is_laboratory()><Checks/></Show>
                 </div>
                 <SkipToLesson/>
@@ -252,62 +233,69 @@ fn Run(description: Memo<String>) -> impl IntoView {
     }
 }
 
-/// Keeps the view on the screen (Play, Learn or the laboratory) equal to the session's view.
-///
-/// The laboratory has no layout for projectors, so Play takes its place there, except for a message log. If the user
-/// has left that layout to visit the laboratory, it returns afterwards.
-fn follow_view(run: RunHandle, prefs: Preferences) {
-    let of_session = run.view(Refresh::Event, PageSession::view);
+/// The words below the stage, unless a card has their place.
+#[component]
+fn Narrator() -> impl IntoView {
     let shared = use_shared();
+    let narration = Memo::new(move |_| shared.screen.get().narration);
+    view! {
+        <Show when=move || matches!(narration.get(), Narration::Caption | Narration::Story)><Caption/></Show>
+        <Show when=move || narration.get() == Narration::Move>
+            <Show when=move || shared.has(Feature::Moves) fallback=MoveNote><MoveCaption/></Show>
+        </Show>
+        <Show when=move || narration.get() == Narration::Line><Line/></Show>
+    }
+}
+
+/// Tells the style sheets and scripts what the page shows.
+fn follow_screen() {
+    let screen = use_shared().screen;
     effect(move || {
-        let view = match of_session.get() {
-            PageView::Laboratory if prefs.projector.get() && !shared.shows_message_log() => PageView::Play,
-            view => view,
-        };
-        if view != prefs.view.get_untracked() {
-            prefs.view.set(view);
-        }
-    });
-    effect(move || {
-        // The view also changes if the user switches the projector on in the laboratory.
-        if prefs.view.get() != PageView::Laboratory && prefs.projector_returns.get_untracked() {
-            prefs.projector_returns.set(false);
-            prefs.projector.set(true);
-        }
+        let screen = screen.get();
+        set_root_attribute("data-view", Some(screen.view.name()));
+        set_root_attribute("data-projector", screen.is_on_projector.then_some(""));
     });
 }
 
 /// Gives each view its own title. A saved file keeps its title in the view in which it opens, except that
 /// Learn always names the open lesson.
-fn follow_title(run: RunHandle, prefs: Preferences) {
+fn follow_title(run: RunHandle, first_view: PageView) {
     let first_title = document().title();
-    let first_view = prefs.view.get_untracked();
     let is_saved = first_title.ends_with(" · Mini-Raft");
     let title = run.view(Refresh::Event, move |session| {
-        let view = prefs.view.get();
+        let view = session.screen().view;
         if is_saved && view == first_view && view != PageView::Learn {
             first_title.clone()
         } else {
-            page_title(session, view)
+            page_title(session)
         }
     });
     effect(move || document().set_title(&title.read()));
 }
 
 /// Applies the layout that the fragment of the page's URL names, now and whenever the fragment changes.
-fn follow_layout(prefs: Preferences) {
-    let apply = move || {
-        let address = browser::fragment();
-        let parsed = fragment::parse(&address).and_then(Result::ok).unwrap_or_default();
-        prefs.embedded.set(parsed.panels.is_some());
-        if parsed.projector {
-            prefs.projector.set(true);
-        }
-        let panels = parsed.panels.map(|panels| panels.join(" ")).filter(|panels| !panels.is_empty());
-        set_root_attribute("data-embed", panels.as_deref());
+fn follow_layout(run: RunHandle, dispatcher: Dispatcher) {
+    // The panels are built before the first frame, so this cannot wait for it.
+    apply_layout(|msg| run.update(|session| session.update(msg)));
+    window_event_listener_untyped("hashchange", move |_| apply_layout(|msg| dispatcher.send(msg)));
+}
+
+fn apply_layout(send: impl Fn(Msg)) {
+    let address = browser::fragment();
+    let link = fragment::parse(&address).and_then(Result::ok).unwrap_or_default();
+    let embedding = if link.panels.is_none() {
+        Embedding::None
+    } else if link.faq.is_some_and(browser::is_in_answer_page) {
+        Embedding::AnswerPage
+    } else {
+        Embedding::Frame
     };
-    apply();
-    window_event_listener_untyped("hashchange", move |_| apply());
+    send(Msg::SetEmbedding(embedding));
+    if link.projector {
+        send(Msg::SetProjector(Projector::On));
+    }
+    let panels = link.panels.map(|panels| panels.join(" ")).filter(|panels| !panels.is_empty());
+    set_root_attribute("data-embed", panels.as_deref());
 }
 
 /// The view in which the page's URL opens, if it says.

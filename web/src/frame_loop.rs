@@ -6,7 +6,6 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use mini_raft_course::parts::Parts;
 use mini_raft_presenter::panels::speech::Speaker;
 use mini_raft_presenter::session::{Download, PageSession, WorkerTask};
 use wasm_bindgen::JsCast;
@@ -55,7 +54,6 @@ pub fn start(
         clock_ms: 0.0,
         watches: false,
         speaker: Speaker::default(),
-        parts: Parts::default(),
     });
     let frames =
         Rc::new(FrameScheduler { run, frame_loop, is_requested: Cell::default(), timer: Cell::default() });
@@ -67,7 +65,6 @@ pub fn start(
     let shared = use_shared();
     let restyle = move || {
         let (parts, highlighted) = untrack(|| (shared.parts.get(), shared.highlight.read().parts));
-        scheduler.frame_loop.borrow_mut().parts = parts;
         scheduler.frame_loop.borrow_mut().animation.restyle(parts, highlighted);
         scheduler.request();
     };
@@ -166,8 +163,6 @@ struct FrameLoop {
     /// Whether the page receives events of a real cluster.
     watches: bool,
     speaker: Speaker,
-    /// The parts that the page shows.
-    parts: Parts,
 }
 
 impl FrameLoop {
@@ -312,7 +307,7 @@ impl FrameLoop {
             // The last announcement was about the previous run.
             self.news.set(String::new());
         }
-        let Some(mut text) = self.speaker.update(session, self.parts, browser::now_ms()) else { return };
+        let Some(mut text) = self.speaker.update(session, browser::now_ms()) else { return };
         // A screen reader notices only a text that differs from the last.
         if *self.news.read_untracked() == text {
             text.push('\u{a0}');

@@ -129,10 +129,12 @@ impl Part {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Parts(u32);
+pub struct Parts(u64);
+
+const _: () = assert!(Part::NAMES.len() <= u64::BITS as usize, "each part needs a bit of `Parts`");
 
 impl Parts {
-    pub const ALL: Parts = Parts(u32::MAX);
+    pub const ALL: Parts = Parts(u64::MAX);
 
     /// Returns the set of these parts.
     pub fn of(parts: &[Part]) -> Parts {

@@ -8,6 +8,7 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::keyboard::keys::{KeyAction, action_of_key, action_of_remote};
 use mini_raft_presenter::keyboard::layout::latin;
 use mini_raft_presenter::msg::{BranchMsg, Msg, OddsMsg, PageView, PlaybackMsg, Selection, SelectionMsg};
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::session::speed::{speed_at, step_of};
 use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
@@ -95,10 +96,8 @@ fn handle_shortcut(
         browser::focus(".node-menu button:not(:disabled)");
         return;
     }
-    let Some(action) = find_action(event, key, shared, prefs) else { return };
-    // When a lesson hides a control, its shortcut is off too.
-    let is_hidden = action.needed_part().is_some_and(|part| !shared.parts.get_untracked().has(part));
-    if is_hidden && prefs.view.get_untracked() == PageView::Learn {
+    let Some(action) = find_action(event, key, shared) else { return };
+    if action.needed_part().is_some_and(|part| !shared.screen.get_untracked().allows(part)) {
         return;
     }
     // The browser closes a popover on Escape only if the event is not prevented.
@@ -111,18 +110,14 @@ fn handle_shortcut(
 }
 
 /// Looks up what a key does. While somebody presents, the keys of a presenter's remote take precedence.
-fn find_action(
-    event: &KeyboardEvent,
-    key: &str,
-    shared: SharedViews,
-    prefs: Preferences,
-) -> Option<KeyAction> {
+fn find_action(event: &KeyboardEvent, key: &str, shared: SharedViews) -> Option<KeyAction> {
+    let screen = shared.screen.get_untracked();
     // A remote sends Page Up and Page Down, which everybody else needs for scrolling.
-    let uses_remote = steps_through_moves(event, key, shared) || prefs.projector.get_untracked();
+    let uses_remote = steps_through_moves(event, key, shared) || screen.is_on_projector;
     if key.starts_with("Page") && !uses_remote && browser::page_scrolls() {
         return None;
     }
-    let shows_moves = shared.is_by_hand.get_untracked() && prefs.view.get_untracked() == PageView::Play;
+    let shows_moves = screen.has(Feature::LectureControls);
     let remote_action = match key {
         // The arrows go by whole moves here. Steps through single events are for the laboratory.
         "ArrowRight" if shows_moves => action_of_remote("PageDown"),
@@ -136,7 +131,7 @@ fn find_action(
 
 /// Whether this is Page Up or Page Down in a run that began by hand. With Ctrl, these keys switch the browser's tabs.
 fn steps_through_moves(event: &KeyboardEvent, key: &str, shared: SharedViews) -> bool {
-    shared.began_by_hand.get_untracked() && key.starts_with("Page") && !event.ctrl_key()
+    shared.screen.get_untracked().is_lecture() && key.starts_with("Page") && !event.ctrl_key()
 }
 
 /// Does what a shortcut stands for: sends its `Msg`, or changes a preference.
@@ -168,14 +163,12 @@ fn perform(
         KeyAction::Toggle(overlay) => prefs.overlays.update(|shown| *shown = shown.toggled(overlay)),
         KeyAction::Breakpoints => {
             // The list of break-points is in the laboratory's tab of events.
-            prefs.suspend_projector();
             if !parts.get_untracked().has(Part::Laboratory) {
                 dispatcher.send(Msg::SwitchView(PageView::Laboratory));
             }
             prefs.tab.set(tab::EVENTS.to_owned());
             browser::focus_once_drawn(".breaks summary");
         }
-        KeyAction::Projector => prefs.projector.update(|on| *on = !*on),
         KeyAction::Blank => {
             prefs.blank.set(true);
             dispatcher.send(PlaybackMsg::Pause);

@@ -19,8 +19,8 @@ pub use dispatcher::{Dispatcher, use_dispatcher};
 pub use effect::effect;
 pub use language::LanguageChoice;
 pub use preferences::{
-    ColourTheme, Preferences, RequestFields, is_small_window, remember_view, set_root_attribute, tab,
-    use_preferences,
+    ColourTheme, Preferences, RequestFields, is_small_window, remember_view, remembered_view,
+    set_root_attribute, tab, use_preferences,
 };
 pub use progress::keep_progress;
 pub use run_handle::{Refresh, RunHandle, use_run};

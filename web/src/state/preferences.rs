@@ -17,8 +17,6 @@ const FIRST_LOGS: &str = "S1: 3\nS2: 3 3 4\nS3: 3 3 5\n";
 /// The user's preferences.
 #[derive(Clone, Copy)]
 pub struct Preferences {
-    /// The view on the screen. It follows the session, and `Msg::SwitchView` changes it.
-    pub view: RwSignal<PageView>,
     pub theme: RwSignal<ColourTheme>,
     /// The name of the open panel of the laboratory; see `panels::sidebar`.
     pub tab: RwSignal<String>,
@@ -33,12 +31,6 @@ pub struct Preferences {
     pub progress_at_risk: RwSignal<bool>,
     /// Whether single letters, digits and signs are keyboard shortcuts.
     pub letters: RwSignal<bool>,
-    /// Whether the page has the layout for projectors, large and with few panels. Not stored.
-    pub projector: RwSignal<bool>,
-    /// Whether that layout returns after a visit to the laboratory, which has none. Not stored.
-    pub projector_returns: RwSignal<bool>,
-    /// Whether the page is embedded in another one. Not stored.
-    pub embedded: RwSignal<bool>,
     /// Whether the screen is black, so that everybody looks at the speaker. Not stored.
     pub blank: RwSignal<bool>,
     /// What the form for requests holds, which all views share. Not stored.
@@ -124,10 +116,8 @@ impl ColourTheme {
 }
 
 impl Default for Preferences {
-    /// Returns the default preferences, in the laboratory.
     fn default() -> Preferences {
         Preferences {
-            view: RwSignal::new(PageView::Laboratory),
             theme: RwSignal::default(),
             tab: RwSignal::new(tab::INSPECTOR.to_owned()),
             speed: RwSignal::new(SPEED_DEFAULT),
@@ -135,9 +125,6 @@ impl Default for Preferences {
             overlays: RwSignal::default(),
             progress_at_risk: RwSignal::default(),
             letters: RwSignal::new(true),
-            projector: RwSignal::default(),
-            projector_returns: RwSignal::default(),
-            embedded: RwSignal::default(),
             blank: RwSignal::default(),
             request: RequestFields::default(),
             author_form: RwSignal::default(),
@@ -151,7 +138,6 @@ impl Preferences {
     /// Returns the preferences that the browser has stored.
     pub fn load() -> Preferences {
         let prefs = Preferences::default();
-        prefs.view.set(read_stored("view").and_then(|name| PageView::named(&name)).unwrap_or(PageView::Play));
 
         if let Some(theme) = read_stored("theme")
             .and_then(|name| ColourTheme::ALL.into_iter().find(|theme| theme.name() == name))
@@ -176,24 +162,12 @@ impl Preferences {
         prefs
     }
 
-    /// Leaves the layout for projectors for as long as the page shows the laboratory.
-    pub fn suspend_projector(self) {
-        if self.projector.get_untracked() {
-            self.projector.set(false);
-            self.projector_returns.set(true);
-        }
-    }
-
-    /// Stores every later change, and applies the view, the theme and the projector layout to the document.
+    /// Stores every later change, and applies the theme and the black screen to the document.
     pub fn persist(self) {
-        effect(move || set_root_attribute("data-view", Some(self.view.get().name())));
         effect(move || {
             let theme = self.theme.get();
             store("theme", theme.name());
             set_root_attribute("data-theme", Some(theme.name()));
-        });
-        effect(move || {
-            set_root_attribute("data-projector", self.projector.get().then_some(""));
         });
         effect(move || store("tab", &self.tab.read()));
         effect(move || store("overlays", &self.overlays.get().letters()));
@@ -215,6 +189,11 @@ impl Preferences {
         });
         effect(move || set_root_attribute("data-blank", self.blank.get().then_some("")));
     }
+}
+
+/// Returns the view that the plain address opens.
+pub fn remembered_view() -> PageView {
+    read_stored("view").and_then(|name| PageView::named(&name)).unwrap_or(PageView::Play)
 }
 
 /// Makes the plain address open this view from now on. Only the user's own choice does, not a link or a file.

@@ -7,14 +7,14 @@ use mini_raft_presenter::cluster_view::nodes::StageView;
 use mini_raft_presenter::graphics::plane::Rectangle;
 use mini_raft_presenter::history::causes::{CausesView, causes_view};
 use mini_raft_presenter::i18n::translate;
-use mini_raft_presenter::msg::{PageView, Selection};
+use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::by_hand::view::{ByHandView, by_hand_view};
 use mini_raft_presenter::panels::logs::subject::{are_disks_the_subject, are_logs_the_subject};
 use mini_raft_presenter::panels::stage::scene::{Scene, hides_data, scene, tick};
 use mini_raft_presenter::panels::state_machines::keys::has_table;
 use mini_raft_presenter::panels::timeline::view::{TimelineView, timeline};
 use mini_raft_presenter::panels::what_if::view::{Overlays, WhatIfView, what_if_view};
-use mini_raft_presenter::session::{Highlight, PageSession};
+use mini_raft_presenter::session::{Feature, Highlight, PageSession, Screen};
 use mini_raft_presenter::text::{Names, scenario_name};
 
 use super::{Preferences, Refresh, RunHandle, deduplicated};
@@ -32,10 +32,6 @@ pub struct SharedViews {
     /// The areas of the stage that have words, for the animation.
     pub stage_words: StoredValue<Vec<Rectangle>>,
     pub names: Memo<Names>,
-    /// Whether the run waits after each move.
-    pub is_by_hand: Memo<bool>,
-    /// Whether the run opened as one by hand, even if it now plays by itself.
-    pub began_by_hand: Memo<bool>,
     /// The moves of a run by hand.
     pub by_hand: Memo<ByHandView>,
     /// The causes of the selected event; in a message log, the proof of the finding.
@@ -46,7 +42,9 @@ pub struct SharedViews {
     pub what_if: Signal<WhatIfView>,
     /// Whether a lesson has asked a question. Until the answer, the page explains nothing.
     pub has_open_question: Memo<bool>,
-    /// The panels, marks and actions that the page shows.
+    /// What the page shows, and who narrates.
+    pub screen: Memo<Screen>,
+    /// The parts of `screen`. They change less often, and have many readers.
     pub parts: Memo<Parts>,
     /// The common question whose answer the page shows.
     pub faq_entry: Memo<Option<&'static Entry>>,
@@ -67,41 +65,6 @@ pub struct SharedViews {
     /// Whether the table of data stands below the logs, without a click.
     pub has_data_table: Memo<bool>,
 }
-
-/// The parts that Play shows.
-const PLAY: &[Part] = &[
-    Part::Roles,
-    Part::Timers,
-    Part::Terms,
-    Part::Heartbeats,
-    Part::Clients,
-    Part::Power,
-    Part::Cuts,
-    Part::MessageActions,
-    Part::Timeout,
-    Part::Pause,
-    Part::Transfer,
-    Part::Wipe,
-    Part::Snapshot,
-    Part::Hardware,
-    Part::Logs,
-    Part::Data,
-    Part::Requests,
-    Part::Reads,
-    Part::Appends,
-    Part::OtherOperations,
-    Part::Leaders,
-    Part::Checks,
-];
-
-/// The parts of the laboratory that Play has on a projector.
-const FOR_TEACHERS: &[Part] = &[Part::WhatIf, Part::ReplicationMarks, Part::RequestOptions];
-
-/// The parts that a run by hand lacks. No timer runs out in it by itself.
-const NOT_BY_HAND: &[Part] = &[Part::Timers];
-
-/// The parts of the laboratory that a message log lacks: they change the run, or show what messages do not prove.
-const NOT_OF_LOG: &[Part] = &[Part::Timers, Part::Power, Part::Cuts, Part::Checks, Part::WhatIf];
 
 /// The current scenario, and the names of all scenarios.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -128,39 +91,8 @@ impl SharedViews {
                 _ => CausesView::default(),
             }
         });
-        let of_lesson = run.steady_view(|session| session.course.parts());
-        let names = run.steady_view(PageSession::names);
-        let is_by_hand = run.steady_view(|session| session.run().is_by_hand());
-        let faq_entry = run.steady_view(PageSession::faq_entry);
-        let faq_actions = run.steady_view(PageSession::faq_actions);
-        // A message log has fixed parts. Otherwise the open lesson decides which parts the page shows, or else the
-        // view.
-        let parts = Memo::new(move |_| {
-            let of_lesson = of_lesson.get();
-            let view = prefs.view.get();
-            if names.read().are_from_message_log() {
-                return Parts::ALL.without(Parts::of(NOT_OF_LOG));
-            }
-            match (of_lesson, view) {
-                (Some(parts), _) if is_by_hand.get() && !parts.has(Part::Laboratory) => {
-                    parts.without(Parts::of(NOT_BY_HAND))
-                }
-                (Some(parts), _) => parts,
-                (None, PageView::Play) if is_by_hand.get() => Parts::of(PLAY)
-                    .with(Part::WhatIf)
-                    .with(Part::RequestOptions)
-                    .without(Parts::of(NOT_BY_HAND)),
-                (None, PageView::Play) if prefs.projector.get() => {
-                    Parts::of(PLAY).union(Parts::of(FOR_TEACHERS)).union(faq_actions.get())
-                }
-                (None, PageView::Learn) if faq_entry.read().is_some() => {
-                    let introduced = faq_entry.get().map(Entry::introduced).unwrap_or_default();
-                    Parts::of(PLAY).with(Part::Indexes).with(Part::PreCandidates).union(introduced)
-                }
-                (None, PageView::Play | PageView::Learn) => Parts::of(PLAY).union(faq_actions.get()),
-                (None, PageView::Laboratory) => Parts::ALL,
-            }
-        });
+        let screen = run.steady_view(PageSession::screen);
+        let parts = Memo::new(move |_| screen.get().parts);
         let has_open_question = run.steady_view(PageSession::has_open_question);
         let overlays =
             Memo::new(move |_| shown_overlays(prefs.overlays.get(), parts.get(), has_open_question.get()));
@@ -174,7 +106,7 @@ impl SharedViews {
         let tick = run.view(Refresh::Frame, tick);
         let scene = run.view(Refresh::Event, move |session| {
             tick.with(|_| ());
-            scene(session, parts.get())
+            scene(session)
         });
         SharedViews {
             scene: deduplicated(move || scene.get()),
@@ -182,9 +114,7 @@ impl SharedViews {
             scenario: run.view_of(steps_key, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
             stage_words: StoredValue::default(),
-            names,
-            is_by_hand,
-            began_by_hand: run.steady_view(|session| session.run().began_by_hand),
+            names: run.steady_view(PageSession::names),
             by_hand: run.view(Refresh::Event, by_hand_view),
             causes: deduplicated(move || causes.get()),
             overlays,
@@ -197,9 +127,10 @@ impl SharedViews {
             has_more_data: run
                 .view(Refresh::Event, move |session| parts.get().has(Part::Data) && hides_data(session)),
             has_data_table: run.steady_view(has_table),
+            screen,
             parts,
-            faq_entry,
-            faq_actions,
+            faq_entry: run.steady_view(PageSession::faq_entry),
+            faq_actions: run.steady_view(PageSession::faq_actions),
             highlight: run.steady_view(|session| session.course.highlight(session.run())),
         }
     }
@@ -209,9 +140,9 @@ impl SharedViews {
         self.parts.get().has(part)
     }
 
-    /// Whether the page shows a message log.
-    pub fn shows_message_log(self) -> bool {
-        self.names.read().are_from_message_log()
+    /// The same for a region or a control that no lesson introduces.
+    pub fn has(self, feature: Feature) -> bool {
+        self.screen.get().has(feature)
     }
 
     /// Whether the card of a lesson introduces this part.
@@ -247,7 +178,7 @@ fn scenario_view(session: &PageSession) -> ScenarioView {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_presenter::msg::{CourseMsg, Unit};
+    use mini_raft_presenter::msg::{CourseMsg, PageView, Unit};
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
@@ -257,7 +188,7 @@ mod tests {
         let (chosen, none) = (Overlays::of_letters("VF"), Overlays::default());
         let mut session = PageSession::new(1.0);
         session.update(CourseMsg::Open(Unit::Lesson(1)));
-        for parts in [Parts::of(PLAY), session.course.parts().expect("a lesson is open")] {
+        for parts in [PageSession::in_view(PageView::Play, 1.0).screen().parts, session.screen().parts] {
             assert_eq!(shown_overlays(chosen, parts, false), none);
         }
         assert_eq!(shown_overlays(chosen, Parts::ALL, false), chosen);

@@ -69,10 +69,10 @@ struct Screen<'a> {
 impl<'a> Screen<'a> {
     fn of(session: &'a mut PageSession, place: String) -> Screen<'a> {
         session.arrange(0.0, &|| Movement::Jump);
-        let (session, parts) = (&*session, session.course.parts().unwrap_or(Parts::ALL));
+        let (session, parts) = (&*session, session.screen().parts);
         let line = Narrator::default().update(session, 0.0, false);
         let (caption, statement) = (caption_view(&line, "", session).text, line.statement);
-        let (scene, logs) = (scene(session, parts), log_view(session, COLUMNS));
+        let (scene, logs) = (scene(session), log_view(session, COLUMNS));
         Screen { session, parts, caption, statement, scene, logs, place, compared: BTreeSet::new() }
     }
 
@@ -413,7 +413,7 @@ fn all_parts_agree_in_random_runs() {
         for frame in 0..FRAMES {
             run.frame();
             for announcement in run.session.player.announcer.take() {
-                heard.extend(speech::news::sentence(&announcement, &run.session, Parts::ALL));
+                heard.extend(speech::news::sentence(&announcement, &run.session));
             }
             if frame % 8 == 0 {
                 let mut screen = Screen::of(&mut run.session, format!("seed {seed}, frame {frame}"));

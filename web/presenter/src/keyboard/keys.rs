@@ -12,8 +12,6 @@ const STEPS_OF_A_KEY: i32 = 5;
 pub enum KeyAction {
     /// Sends a `Msg` to the session.
     Send(Msg),
-    /// Switches the layout for projectors on or off.
-    Projector,
     /// Turns the screen black.
     Blank,
     /// Shows or hides the help.
@@ -69,7 +67,7 @@ pub fn action_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option<KeyA
         "e" | "E" => send(Msg::Selection(SelectionMsg::Follow(Follow::Effect))),
         "Backspace" => send(Msg::Selection(SelectionMsg::Follow(Follow::Back))),
         "Escape" => send(Msg::Selection(SelectionMsg::Select(Selection::Nothing))),
-        "z" | "Z" => Some(KeyAction::Projector),
+        "z" | "Z" => send(Msg::ToggleProjector),
         "b" | "B" => Some(KeyAction::Breakpoints),
         "y" | "Y" => Some(KeyAction::Odds),
         "!" => Some(KeyAction::Rules),

@@ -28,7 +28,7 @@ pub use self::library::LibraryMsg;
 pub use self::live::{ClusterReply, LiveMsg};
 pub use self::message_log::MessageLogMsg;
 pub use self::odds::OddsMsg;
-pub use self::page_view::PageView;
+pub use self::page_view::{Embedding, PageView, Projector};
 pub use self::playback::{BreakCondition, Breakpoint, PlaybackMsg};
 pub use self::selection::{FieldName, Follow, NodeField, Selection, SelectionMsg};
 pub use self::share::{FileFormat, ShareMsg};
@@ -95,6 +95,9 @@ pub enum Msg {
     OpenLink(String),
     /// Shows the run in this view, at the same moment.
     SwitchView(PageView),
+    SetProjector(Projector),
+    ToggleProjector,
+    SetEmbedding(Embedding),
     /// Restarts the run with these settings: the texts of the form's fields in their order, and then the names of the rules
     /// to leave out.
     ApplySettings(Vec<String>),
@@ -134,6 +137,9 @@ impl Msg {
             | Msg::MenuKey { .. }
             | Msg::StageSize { .. }
             | Msg::RefuseFile { .. }
+            | Msg::SetProjector(_)
+            | Msg::ToggleProjector
+            | Msg::SetEmbedding(_)
             | Msg::Warn(_)
             | Msg::LeaveLanguage
             | Msg::LanguageMissing

@@ -1,4 +1,4 @@
-//! The three views of a run.
+//! The three views of a run, and where the page is shown.
 
 use serde::{Deserialize, Serialize};
 
@@ -40,4 +40,22 @@ impl PageView {
     pub fn named(name: &str) -> Option<PageView> {
         PageView::ALL.into_iter().find(|view| view.name() == name)
     }
+}
+
+/// Whether the page has the layout for projectors, large and with few panels.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Projector {
+    Off,
+    On,
+    /// It is off during a visit to the laboratory, which has no such layout.
+    Suspended,
+}
+
+/// Whether the page is inside another one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Embedding {
+    None,
+    Frame,
+    /// It is the frame of an answer's own page, which has the question and the answer.
+    AnswerPage,
 }

@@ -4,8 +4,8 @@
 //! which moves the run through the [`Player`]. The session then passes the player's changes on to the other parts.
 //!
 //! What concerns several parts is here, in `cluster` (faults and requests), `by_hand` (moves), `open` (files and links),
-//! `bookmark` (reload and Back), `views` (Play, Learn and the laboratory), `faq` (common questions) and `queries` (what
-//! panels ask).
+//! `bookmark` (reload and Back), `views` (Play, Learn and the laboratory), `screen` (what is shown), `faq` (common
+//! questions) and `queries` (what panels ask).
 
 mod bookmark;
 mod branches;
@@ -28,6 +28,7 @@ mod player;
 mod queries;
 mod recording;
 mod run;
+mod screen;
 mod selection;
 mod settings;
 mod share;
@@ -58,14 +59,15 @@ pub use self::player::{
 };
 pub use self::recording::RecordingLoader;
 pub use self::run::ActiveRun;
+pub use self::screen::{Feature, Narration, RunKind, Screen};
 pub use self::selection::SelectionState;
 pub use self::settings::SettingsView;
 use self::settings::settings_view;
 pub use self::share::{PageFile, ShareView};
 pub use self::view_options::ViewOptions;
 use crate::msg::{
-    Comparison, CourseMsg, Direction, Follow, LibraryMsg, LiveMsg, Msg, OddsMsg, PageView, PlaybackMsg,
-    Selection, SelectionMsg,
+    Comparison, CourseMsg, Direction, Embedding, Follow, LibraryMsg, LiveMsg, Msg, OddsMsg, PageView,
+    PlaybackMsg, Projector, Selection, SelectionMsg,
 };
 use crate::stage_layout::geometry::VisitorSeat;
 use crate::text;
@@ -105,6 +107,8 @@ pub struct PageSession {
     story_waited_ms: f64,
     /// The view that the page shows while no lesson is open.
     chosen_view: PageView,
+    projector: Projector,
+    embedding: Embedding,
 }
 
 impl PageSession {
@@ -130,6 +134,8 @@ impl PageSession {
             refused_move: None,
             story_waited_ms: 0.0,
             chosen_view: PageView::Laboratory,
+            projector: Projector::Off,
+            embedding: Embedding::None,
         }
     }
 
@@ -220,7 +226,7 @@ impl PageSession {
     /// Moves the servers towards their places on the stage. `movement` is asked only if they have new ones.
     pub fn arrange(&mut self, wall_ms: f64, movement: &dyn Fn() -> Movement) {
         self.player.stage.visitor_seat =
-            if self.is_free_run() { VisitorSeat::Fixed } else { VisitorSeat::NearServer };
+            if self.screen().is_free_run() { VisitorSeat::Fixed } else { VisitorSeat::NearServer };
         let Player { stage, run, revision, .. } = &mut self.player;
         stage.pair = self.course.pair(run);
         *revision += u64::from(stage.arrange(run.world(), wall_ms, movement));
@@ -301,6 +307,10 @@ impl PageSession {
             Msg::OpenScenario(scenario) => self.open_scenario(*scenario),
             Msg::OpenLink(fragment) => self.open_link(&fragment),
             Msg::SwitchView(view) => self.switch_view(view),
+            Msg::SetProjector(projector) => self.projector = projector,
+            Msg::ToggleProjector if self.projector == Projector::On => self.projector = Projector::Off,
+            Msg::ToggleProjector => self.projector = Projector::On,
+            Msg::SetEmbedding(embedding) => self.embedding = embedding,
             Msg::ApplySettings(typed) => self.settings.apply(typed, player, &mut self.course),
             Msg::Warn(problem) => player.notices.show(NoticeView::short(Tone::Bad, problem.get())),
             Msg::LeaveLanguage => player.notices.leave_language(),
@@ -329,6 +339,9 @@ impl PageSession {
 
     /// Tells the other parts what the player has done.
     fn propagate(&mut self) {
+        if self.projector == Projector::Suspended && self.view() != PageView::Laboratory {
+            self.projector = Projector::On;
+        }
         let changes = self.player.take_changes();
         // Drop the state of the previous run, and stop loading any file that would replace the new one.
         if changes.new_run {

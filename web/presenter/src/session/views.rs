@@ -4,7 +4,7 @@ use mini_raft_core::time::Micros;
 
 use super::player::pace;
 use super::speed::SPEED_DEFAULT;
-use super::{NoticeView, PageSession, Tone, play_scenario};
+use super::{Feature, NoticeView, PageSession, Tone, play_scenario};
 use crate::msg::{CourseMsg, LibraryMsg, PageView, Selection};
 use crate::t;
 
@@ -18,8 +18,8 @@ impl PageSession {
         session
     }
 
-    /// The view. An open lesson is shown in Learn; when the student leaves it, the view from before returns. Only
-    /// the laboratory shows a message log.
+    /// The view that the user has chosen. An open lesson is shown in Learn; when the student leaves it, the view from
+    /// before returns. Only the laboratory shows a message log.
     pub fn view(&self) -> PageView {
         match self.message_log() {
             Some(_) => PageView::Laboratory,
@@ -28,27 +28,16 @@ impl PageSession {
         }
     }
 
-    /// Whether the page follows the writes to all keys. Lessons and answers choose their own pictures, and a message
-    /// log proves no data.
-    pub(crate) fn follows_data(&self) -> bool {
-        self.view() != PageView::Learn && self.message_log().is_none()
-    }
-
-    /// Whether this is a simulation in Play or the laboratory, and not a lecture.
-    pub(crate) fn is_free_run(&self) -> bool {
-        self.follows_data() && !self.run().is_recording() && !self.run().began_by_hand
-    }
-
     /// Whether only the caption tells the news, so that the visitor has one text to follow.
     pub(crate) fn leaves_news_to_caption(&self) -> bool {
-        self.view() == PageView::Play && self.is_free_run()
+        self.view() == PageView::Play && self.screen().is_free_run()
     }
 
     /// Returns the simulated time that playback covers in this real time. `None` unless a simulation plays at its
     /// default speed.
     pub(crate) fn span_at_default_speed(&self, wall_ms: f64) -> Option<Micros> {
         let speed = self.player.playback.speed();
-        if !self.player.is_playing() || !self.is_free_run() {
+        if !self.player.is_playing() || !self.screen().is_free_run() {
             return None;
         }
         if self.is_paced() {
@@ -99,7 +88,9 @@ impl PageSession {
 
     /// Closes the card of a message in Play. It has paused the run, so an action would seem to have no effect.
     pub(super) fn deselect_message_in_play(&mut self) {
-        if self.view() == PageView::Play && matches!(self.selection.current(), Selection::Message(_)) {
+        if self.screen().has(Feature::MessageDetails)
+            && matches!(self.selection.current(), Selection::Message(_))
+        {
             self.selection.select(Selection::Nothing, &mut self.player);
         }
     }

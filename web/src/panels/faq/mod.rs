@@ -6,7 +6,9 @@ use leptos::prelude::*;
 use mini_raft_course::faq::Entry;
 use mini_raft_presenter::i18n::translate;
 use mini_raft_presenter::links::fragment;
-use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg, Msg, NetworkUpdate, PageView, PlaybackMsg, Unit};
+use mini_raft_presenter::msg::{
+    ClusterMsg, Embedding, LibraryMsg, Msg, NetworkUpdate, PageView, PlaybackMsg, Unit,
+};
 use mini_raft_presenter::session::PageSession;
 use mini_raft_presenter::{t, tr};
 
@@ -15,7 +17,7 @@ use super::course::use_open_lesson;
 use super::lesson::paragraphs;
 use super::share::link_to_answer_page;
 use crate::browser;
-use crate::state::{Dialog, Refresh, use_dispatcher, use_run};
+use crate::state::{Dialog, Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::{FaqButton, Modal, Slider, SliderScale, sentence};
 
 /// The dialog.
@@ -36,6 +38,7 @@ fn link_to_pages() -> AnyView {
 /// A question and its answer, and the ways on from there. Inside the answer's own page, only the replay remains.
 #[component]
 pub fn Answer(entry: &'static Entry) -> impl IntoView {
+    let shared = use_shared();
     let dispatcher = use_dispatcher();
     let open_lesson = use_open_lesson();
     let close = move |_| {
@@ -48,7 +51,7 @@ pub fn Answer(entry: &'static Entry) -> impl IntoView {
         browser::reveal_stage();
     };
     let again = move || view! { <button type="button" on:click=replay>{t!("Show it again")}</button> };
-    if browser::is_in_answer_page(&entry.id) {
+    if shared.screen.get_untracked().embedding == Embedding::AnswerPage {
         return view! { <p class="faq-again">{again()}</p> }.into_any();
     }
     let lesson = move |number| {

@@ -6,6 +6,7 @@ use mini_raft_presenter::graphics::entry::EntryView;
 use mini_raft_presenter::panels::handout::slides::{Slide, slides};
 use mini_raft_presenter::panels::handout::view::{BlockView, QuestionView, RowView, handout};
 use mini_raft_presenter::panels::stage::note::note;
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::{t, text, tr};
 
 use super::by_hand::CheckedBox;
@@ -27,14 +28,13 @@ pub fn Handout() -> impl IntoView {
     // in both cases the browser prints the page itself.
     let shared = use_shared();
     let dialogs = use_dialogs();
-    view! { <Show when=move || prints.get() && !shared.shows_message_log() && !dialogs.is_open(Dialog::TypedLogs)><Sheets/></Show> }
+    view! { <Show when=move || prints.get() && !shared.has(Feature::Findings) && !dialogs.is_open(Dialog::TypedLogs)><Sheets/></Show> }
 }
 
 /// The slides of a lecture by hand, or else the handout of the present moment.
 #[component]
 fn Sheets() -> impl IntoView {
-    let parts = use_shared().parts.get_untracked();
-    let slides = use_run().view(Refresh::Event, move |session| slides(session, parts)).get_untracked();
+    let slides = use_run().view(Refresh::Event, slides).get_untracked();
     if slides.is_empty() {
         return Moment().into_any();
     }

@@ -6,11 +6,12 @@ mod tests;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::i18n::Phrase;
+use mini_raft_presenter::msg::Msg;
 use mini_raft_presenter::panels::help::strings::{ABOUT, BASIC_LEGEND, KEYS, LEGEND, TRY};
 use mini_raft_presenter::t;
 
 use crate::browser::repository;
-use crate::state::{ColourTheme, Dialog, use_preferences, use_shared};
+use crate::state::{ColourTheme, Dialog, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{FaqButton, Modal, sentence};
 
 /// The dialog.
@@ -78,6 +79,8 @@ fn legend_item((what, means): &(Phrase, Phrase)) -> impl IntoView + use<> {
 /// The theme and the projector, for which Play and Learn have no buttons in the top bar.
 #[component]
 fn Display() -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
     let prefs = use_preferences();
     let choice = move |theme: ColourTheme| {
         view! {
@@ -95,7 +98,14 @@ fn Display() -> impl IntoView {
     view! {
         <div class="help-display">
             <div role="radiogroup" aria-label=t!("Colours")><span>{t!("Colours:")}</span>{ColourTheme::ALL.map(choice)}</div>
-            <label><input type="checkbox" bind:checked=prefs.projector/>{t!("Large, for a lecture hall")}</label>
+            <label>
+                <input
+                    type="checkbox"
+                    prop:checked=move || shared.screen.get().is_on_projector
+                    on:change=move |_| dispatcher.send(Msg::ToggleProjector)
+                />
+                {t!("Large, for a lecture hall")}
+            </label>
         </div>
     }
 }

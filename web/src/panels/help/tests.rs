@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Help;
-use crate::state::use_dialogs;
+use crate::state::{Dialog, use_dialogs};
 use crate::test_support::{Mounted, settled};
 
 #[wasm_bindgen_test]

@@ -1,18 +1,18 @@
 //! The description of a scenario, which follows the laboratory's caption.
 
 use leptos::prelude::*;
-use mini_raft_presenter::msg::{PageView, PlaybackMsg};
+use mini_raft_presenter::msg::PlaybackMsg;
 use mini_raft_presenter::panels::intro::links::{TextPart, parts};
+use mini_raft_presenter::session::Feature;
 
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::{InEnglish, explained};
 
 /// Returns the description to show. It is empty outside the laboratory, in free play, and if a card describes the run.
 pub fn use_description() -> Memo<String> {
     let scenario = use_shared().scenario;
-    let view = use_preferences().view;
     let is_wanted = use_run().view(Refresh::Event, move |session| {
-        if view.get() != PageView::Laboratory {
+        if !session.screen().has(Feature::Description) {
             return false;
         }
         let is_free = session.shows_play_scenario() || session.run().is_free_play();
@@ -25,9 +25,9 @@ pub fn use_description() -> Memo<String> {
 /// Shows the description. The laboratory always has its element, so that a screen reader announces a new one.
 #[component]
 pub fn Intro(description: Memo<String>) -> impl IntoView {
-    let view = use_preferences().view;
+    let shared = use_shared();
     view! {
-        <Show when=move || view.get() == PageView::Laboratory>
+        <Show when=move || shared.has(Feature::Description)>
             <div class="hint" lang="en" role="status" tabindex=move || (!description.read().is_empty()).then_some("0")>
                 <InEnglish>{move || view! { <WithMoments text=description.get()/> }}</InEnglish>
             </div>

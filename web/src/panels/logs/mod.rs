@@ -19,6 +19,7 @@ use mini_raft_presenter::panels::logs::stretches::{LogsVersion, stretches};
 use mini_raft_presenter::panels::logs::subject::are_logs_given;
 use mini_raft_presenter::panels::logs::view::LogView;
 use mini_raft_presenter::panels::stage::note::is_reported;
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 
 use self::controls::Controls;
@@ -138,7 +139,7 @@ fn Picture(
             <Show when=move || focus.read().opened.is_some() && fit.read().is_folded>
                 <button class="fold-again" type="button" on:click=move |_| controls.close()>{t!("Fold again")}</button>
             </Show>
-            <Show when=move || !shared.shows_message_log() fallback=ProofLegend><Legend view/></Show>
+            <Show when=move || !shared.has(Feature::Findings) fallback=ProofLegend><Legend view/></Show>
             <p class="log-remark" aria-hidden="true">{move || sentence(remark.get())}</p>
         </div>
     }

@@ -10,6 +10,7 @@ use mini_raft_presenter::panels::logs::notes::{Compared, LogNote};
 use mini_raft_presenter::panels::logs::role::{is_latest_leader, role_word, without_vote};
 use mini_raft_presenter::panels::logs::side_column::SideColumn;
 use mini_raft_presenter::panels::logs::view::LogView;
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::tr;
 
 use super::cells::Cells;
@@ -104,7 +105,7 @@ pub(super) fn Row(
                 {move || (snapshot.get() > 0).then(|| row.read().snapshot_words())}
             </span>
             <Cells view row cells fit controls/>
-            {move || (shared.is_by_hand.get() && !shared.shows(Part::Laboratory)).then(|| places(node, column))}
+            {move || shared.has(Feature::Moves).then(|| places(node, column))}
             <i class="log-earlier" style=("--end", line_after) aria-hidden="true" hidden=move || row.read().last == 0></i>
             {frames}
             {move || progress.get().map(|progress| marks(node, progress, &fit.read()))}

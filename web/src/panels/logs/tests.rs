@@ -2,14 +2,13 @@
 
 use leptos::prelude::*;
 use mini_raft_presenter::cluster_view::log::{LogCell, LogIndexes, LogProgress, LogRow};
-use mini_raft_presenter::msg::{Msg, PageView, Selection, SelectionMsg};
+use mini_raft_presenter::msg::{Msg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::logs::fit::fit;
 use mini_raft_presenter::panels::logs::focus::Focus;
 use mini_raft_presenter::panels::logs::view::LogView;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Picture;
-use crate::state::use_preferences;
 use crate::test_support::{Mounted, attribute, settled};
 
 fn cells(indexes: std::ops::RangeInclusive<u64>) -> Vec<LogCell> {
@@ -43,7 +42,6 @@ fn logs() -> LogView {
 async fn strip_of(logs: LogView) -> (RwSignal<LogView>, Mounted) {
     let view = RwSignal::new(logs);
     let mounted = Mounted::new(move || {
-        use_preferences().view.set(PageView::Laboratory);
         let fitted = Memo::new(move |_| LogView { fit: fit(&view.read(), 800.0, false), ..view.get() });
         view! { <Picture view=fitted focus=RwSignal::new(Focus::default()) width_px=RwSignal::new(0.0)/> }
     });

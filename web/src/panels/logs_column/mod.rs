@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg, MemberChange, PageView};
+use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg, MemberChange};
 use mini_raft_presenter::panels::experiment::view::has_experiments;
 use mini_raft_presenter::panels::network::view::NODES_MAX;
 use mini_raft_presenter::panels::stage::note::note;
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 
 use super::by_hand::LastChecked;
@@ -16,14 +17,13 @@ use super::logs::Logs;
 use super::settings::TimerSettings;
 use super::stage::Footer;
 use super::state_machines::ServerData;
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::TypeLogsButton;
 
 /// The column. Parts that a lesson has not introduced are hidden, but keep their `data-` attributes for scripts.
 #[component]
 pub fn LogsColumn() -> impl IntoView {
     let shared = use_shared();
-    let view = use_preferences().view;
     // On a phone, the stage's note replaces the legend of the logs, unless the lesson introduces the marks that this
     // legend explains. Even with no room, `note` returns a report if there is one.
     let has_note = Memo::new(move |_| {
@@ -33,11 +33,11 @@ pub fn LogsColumn() -> impl IntoView {
     let has_large_lease = move || shared.scene.read().lease.as_ref().is_some_and(|lease| lease.is_large);
     view! {
         <aside class="logs-column" data-note=move || has_note.get() class:has-reason=has_reason class:has-lease=move || shared.scene.read().lease.is_some() class:has-large-lease=has_large_lease aria-label=t!("Logs and data")>
-            <Show when=move || view.get() == PageView::Play><Headline/><Experiment/></Show>
+            <Show when=move || shared.has(Feature::Introduction)><Headline/><Experiment/></Show>
             {move || shared.faq_entry.get().map(|entry| view! { <Answer entry/> })}
             <Show when=move || shared.shows(Part::TimerSettings)><TimerSettings/></Show>
             <Logs/>
-            <Show when=move || view.get() == PageView::Play><SelectedMessage/></Show>
+            <Show when=move || shared.has(Feature::MessageDetails)><SelectedMessage/></Show>
             <Footer/>
             <LastChecked/>
             <ServerData/>
@@ -49,11 +49,11 @@ pub fn LogsColumn() -> impl IntoView {
 /// Says what Raft is. If Play shows another run than its own, it names that run, and leads back.
 #[component]
 fn Headline() -> impl IntoView {
+    let shared = use_shared();
     let dispatcher = use_dispatcher();
-    let scenario = use_shared().scenario;
+    let scenario = shared.scenario;
     let shows_experiments = use_run().view(Refresh::Event, has_experiments);
-    let is_by_hand = use_shared().is_by_hand;
-    let by_hand = use_shared().by_hand;
+    let by_hand = shared.by_hand;
     let is_after_move = move || by_hand.read().current > 0;
     let go_back = move |_| dispatcher.send(LibraryMsg::LoadPlayScenario);
     let name = move || scenario.with(|scenario| scenario.names[scenario.current].clone());
@@ -61,12 +61,12 @@ fn Headline() -> impl IntoView {
         view! {
             <h2>{name}</h2>
             <p class="other-run">
-                <Show when=move || !is_by_hand.get()><span>{t!("Raft keeps the same data on several servers, even when some of them fail.")} " "</span></Show>
+                <Show when=move || !shared.has(Feature::Moves)><span>{t!("Raft keeps the same data on several servers, even when some of them fail.")} " "</span></Show>
                 <button class="link" type="button" on:click=go_back>{t!("Back to the first example")}</button>
                 <AddServerButton/>
             </p>
             <LatencySlider/>
-            <Show when=move || is_by_hand.get()><TypeLogsButton class="other-logs"/></Show>
+            <Show when=move || shared.has(Feature::Moves)><TypeLogsButton class="other-logs"/></Show>
         }
     };
     view! {

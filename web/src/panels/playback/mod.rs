@@ -7,9 +7,10 @@ use leptos::html;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::links::fragment;
-use mini_raft_presenter::msg::{BranchMsg, LibraryMsg, PageView, PlaybackMsg};
+use mini_raft_presenter::msg::{BranchMsg, LibraryMsg, PlaybackMsg};
 use mini_raft_presenter::panels::playback::strings::speed_words;
 use mini_raft_presenter::panels::playback::view::{ClockView, clock_view};
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::session::speed::{SLIDER_STEPS, speed_at, step_of};
 use mini_raft_presenter::shared::Micros;
 use mini_raft_presenter::t;
@@ -23,20 +24,15 @@ use crate::ui::{Glyph, Icon};
 /// The playback controls. Play and Learn have only a few.
 #[component]
 pub fn Playback() -> impl IntoView {
-    let prefs = use_preferences();
     let shared = use_shared();
     let clock = use_run().view(Refresh::Frame, clock_view);
     let is_laboratory = move || shared.shows(Part::Laboratory);
-    let has_undo = move || {
-        (is_laboratory() || shared.began_by_hand.get() || prefs.projector.get())
-            && !shared.shows_message_log()
-    };
     view! {
         <div class="playback" role="group" aria-label=t!("Playback")>
             <Steps clock/>
-            <Show when=move || prefs.view.get() == PageView::Play><Restart/></Show>
-            <Show when=has_undo><Undo/></Show>
-            <Show when=move || shared.is_by_hand.get() && !is_laboratory()><Redo/></Show>
+            <Show when=move || shared.has(Feature::StartOver)><Restart/></Show>
+            <Show when=move || shared.has(Feature::Undo)><Undo/></Show>
+            <Show when=move || shared.has(Feature::Moves)><Redo/></Show>
             <Speed/>
             <Show when=is_laboratory fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
         </div>
@@ -52,9 +48,8 @@ pub fn Steps(
 ) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let shared = use_shared();
-    let projector = use_preferences().projector;
     let plays = Memo::new(move |_| clock.read().playing);
-    let has_steps = move || shared.shows(Part::Laboratory) || projector.get();
+    let has_steps = move || shared.has(Feature::StepButtons);
     let toggle = move |_| {
         if plays.get_untracked() {
             dispatcher.send(PlaybackMsg::Pause);
@@ -142,11 +137,14 @@ fn Restart() -> impl IntoView {
 /// The link from an embedded page to the same scenario or lesson on the whole page.
 #[component]
 pub fn FullPage() -> impl IntoView {
-    let view = use_preferences().view;
+    let shared = use_shared();
     // The address changes with the scenario and with the step of a lesson.
     let link = use_run().view(Refresh::Text, move |_| {
         browser::address()
-            + &browser::with_language(&fragment::without_embedding(&browser::fragment(), view.get()))
+            + &browser::with_language(&fragment::without_embedding(
+                &browser::fragment(),
+                shared.screen.get().view,
+            ))
     });
     view! { <a class="full-page" href=move || link.get() target="_blank" rel="noopener">{t!("Full page ↗")}</a> }
 }

@@ -2,12 +2,13 @@
 //! see `panels::counterexample`.
 
 use leptos::prelude::*;
-use mini_raft_presenter::msg::{ByHandMsg, CounterexampleMsg, PageView};
+use mini_raft_presenter::msg::{ByHandMsg, CounterexampleMsg};
 use mini_raft_presenter::panels::rules::view::{RuleGroupView, RuleView, groups};
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::{t, tr};
 
 use crate::browser;
-use crate::state::{Dialog, use_dialogs, use_dispatcher, use_preferences, use_shared};
+use crate::state::{Dialog, use_dialogs, use_dispatcher, use_shared};
 use crate::ui::{Modal, explained};
 
 /// The dialog.
@@ -100,9 +101,8 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
 
 /// Returns a function that says whether Play shows a lecture by hand. A chosen rule is then left out of that run.
 fn use_is_lecture() -> impl Fn() -> bool + Copy + Send + Sync + 'static {
-    let is_by_hand = use_shared().is_by_hand;
-    let view = use_preferences().view;
-    move || is_by_hand.get() && view.get() == PageView::Play
+    let shared = use_shared();
+    move || shared.has(Feature::LectureControls)
 }
 
 /// Returns a function that shows a run without these rules and closes the dialog.

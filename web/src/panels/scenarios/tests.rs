@@ -7,7 +7,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 
 use super::Scenarios;
-use crate::state::{Refresh, RunHandle, use_run};
+use crate::state::{Dialog, Refresh, RunHandle, use_dialogs, use_run};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 /// Opens the dialog, and handles its request for the script.

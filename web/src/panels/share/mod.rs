@@ -17,9 +17,7 @@ use mini_raft_presenter::{phrase, t, text, tr, trn};
 use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
 use crate::panels::stage::SlideLogs;
-use crate::state::{
-    Dialog, Preferences, Refresh, use_dialogs, use_dispatcher, use_preferences, use_run, use_shared,
-};
+use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run, use_shared};
 use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile};
 
 /// Chat programs refuse longer links.
@@ -99,8 +97,7 @@ pub(super) fn link_to_answer_page(id: &str) -> String {
 #[component]
 fn OneFile(is_primary: bool) -> impl IntoView {
     let run = use_run();
-    let projector = use_preferences().projector;
-    let file = run.view(Refresh::Event, move |session| session.page_file(projector.get()));
+    let file = run.view(Refresh::Event, PageSession::page_file);
     let shows_lesson = run.view(Refresh::Event, PageSession::shows_lesson);
     let faq_entry = use_shared().faq_entry;
     let usage = t!(
@@ -149,10 +146,10 @@ fn CardLink(
 #[component]
 fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     let has_no_link = move || share.read().fragment.is_empty();
-    let Preferences { projector, view: page_view, .. } = use_preferences();
-    let for_projector = RwSignal::new(projector.get_untracked());
+    let screen = use_shared().screen;
+    let for_projector = RwSignal::new(screen.get_untracked().is_on_projector);
     let link = Memo::new(move |_| {
-        let view = match page_view.get() {
+        let view = match screen.get().view {
             PageView::Laboratory => "",
             // The link has the run, but not its lesson.
             PageView::Play | PageView::Learn => "&view=play",

@@ -5,12 +5,13 @@ mod tests;
 
 use leptos::html;
 use leptos::prelude::*;
+use mini_raft_presenter::session::Feature;
 use web_sys::KeyboardEvent;
 
 use super::inspector::title;
 use super::state_machines::StateMachines;
 use crate::browser;
-use crate::state::{Preferences, Refresh, effect, tab, use_preferences, use_run};
+use crate::state::{Refresh, effect, tab, use_preferences, use_run, use_shared};
 use crate::ui::{EnglishNote, InEnglish, named, scroll_into_view, sentence};
 
 /// A panel that a tab opens.
@@ -41,7 +42,8 @@ pub fn Sidebar() -> impl IntoView {
 /// The tabs, and a container for each panel, of which only the open one has content.
 #[component]
 fn Panels() -> impl IntoView {
-    let Preferences { tab: open, embedded: is_embedded, .. } = use_preferences();
+    let shared = use_shared();
+    let open = use_preferences().tab;
     // An older version of the page may have stored the name of another panel.
     effect(move || {
         if !PANELS.iter().any(|panel| panel.name == open.get()) {
@@ -71,8 +73,7 @@ fn Panels() -> impl IntoView {
                     }
                 })
                 .collect_view()}
-            // The text around an embedded page may refer to the data, so no tab hides it.
-            <Show when=move || is_embedded.get() && *open.read() != tab::STATE>
+            <Show when=move || shared.has(Feature::DataAboveTabs) && *open.read() != tab::STATE>
                 <div class="panel embedded-data"><StateMachines/></div>
             </Show>
         </aside>

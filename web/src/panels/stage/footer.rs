@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::msg::{ClusterMsg, PageView};
+use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::stage::shapes::draw;
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::stage_layout::messages_in_flight::MessageShape;
 use mini_raft_presenter::stage_layout::split::small_side;
 use mini_raft_presenter::t;
@@ -11,7 +12,7 @@ use mini_raft_presenter::t;
 use super::lease::LeaseBars;
 use super::note::Note;
 use crate::panels::what_if::WhatIf;
-use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run, use_shared};
 use crate::ui::{CloseButton, around, explained, glossary_tooltip};
 
 /// The note, the legend, and the buttons that act on the whole cluster.
@@ -30,8 +31,6 @@ pub fn Footer() -> impl IntoView {
     let is_laboratory = move || shared.shows(Part::Laboratory);
     let has_no_cuts = Memo::new(move |_| !stage.read().lanes.iter().any(|lane| lane.cut));
     let heal = move |_| dispatcher.send(ClusterMsg::HealAll);
-    let view = use_preferences().view;
-    let is_play = move || view.get() == PageView::Play;
     let may_split = move || !is_impossible(&ClusterMsg::Partition(Vec::new())) && shared.shows(Part::Cuts);
     let minority = use_run().view(Refresh::Event, |session| small_side(session.world()));
     let split = move |_| dispatcher.send(ClusterMsg::Partition(minority.get_untracked()));
@@ -49,7 +48,7 @@ pub fn Footer() -> impl IntoView {
             <Note/>
             <Show when=is_laboratory>
                 <Legend/>
-                <Show when=move || shared.shows_message_log()>
+                <Show when=move || shared.has(Feature::Findings)>
                     <p class="inferred-note">{around(t!("{role} = inferred, not proven"), view! { <i>{t!("follower")}"?"</i> })}</p>
                 </Show>
             </Show>
@@ -63,7 +62,7 @@ pub fn Footer() -> impl IntoView {
                 <button
                     class="split"
                     type="button"
-                    hidden=move || !is_play() || !may_split() || minority.read().is_empty()
+                    hidden=move || !shared.has(Feature::SplitButton) || !may_split() || minority.read().is_empty()
                     on:click=split
                 >
                     {t!("Split the network")}

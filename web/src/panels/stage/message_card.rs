@@ -4,13 +4,14 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::cluster_view::menu::MenuItem;
 use mini_raft_presenter::cluster_view::nodes::StageView;
-use mini_raft_presenter::msg::{Direction, Msg, PageView, Selection, SelectionMsg, ViewMsg};
+use mini_raft_presenter::msg::{Direction, Msg, Selection, SelectionMsg, ViewMsg};
 use mini_raft_presenter::panels::stage::menu_layout::card_corner;
 use mini_raft_presenter::panels::stage::view::MessageView;
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 
-use crate::state::{use_dispatcher, use_inspect, use_preferences, use_shared};
+use crate::state::{use_dispatcher, use_inspect, use_shared};
 use crate::ui::{For, explained};
 
 /// The longest delay that the user can add to a message.
@@ -40,13 +41,11 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
     let corner = Memo::new(move |_| {
         kept_clear.with(|(_, ends)| card_corner(&geometry.read(), message.read_untracked().at, *ends))
     });
-    // Play names the message as the paper does. The lessons do not introduce those names.
-    let view = use_preferences().view;
     let title = Memo::new(move |_| {
-        if view.get() == PageView::Learn && !shared.shows(Part::Laboratory) {
-            format!("“{}”", message.read().words)
-        } else {
+        if shared.has(Feature::MessageNames) {
             message.read().title.clone()
+        } else {
+            format!("“{}”", message.read().words)
         }
     });
     view! {

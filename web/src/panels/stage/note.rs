@@ -5,7 +5,7 @@ use mini_raft_presenter::msg::PageView;
 use mini_raft_presenter::panels::stage::note::{Rank, Report, note};
 use mini_raft_presenter::text::sentences;
 
-use crate::state::{use_preferences, use_shared};
+use crate::state::use_shared;
 use crate::ui::{For, sentence};
 
 /// The length of a line on a phone and in a wider window, in multiples of the font's size.
@@ -19,10 +19,11 @@ const LINES_ELSEWHERE: f64 = 1.8;
 /// The note. It is hidden from screen readers, which get the same sentences on the stage.
 #[component]
 pub(super) fn Note() -> impl IntoView {
-    let scene = use_shared().scene;
-    let view = use_preferences().view;
+    let shared = use_shared();
+    let scene = shared.scene;
     let reports = Memo::new(move |_| {
-        let lines = if view.get() == PageView::Learn { LINES_IN_LEARN } else { LINES_ELSEWHERE };
+        let lines =
+            if shared.screen.get().view == PageView::Learn { LINES_IN_LEARN } else { LINES_ELSEWHERE };
         let scene = scene.read();
         let line_em = if scene.geometry.is_narrow() { NARROW_LINE_EM } else { WIDE_LINE_EM };
         note(&scene, lines * line_em)

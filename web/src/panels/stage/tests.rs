@@ -6,7 +6,7 @@ use mini_raft_presenter::cluster_view::menu::{MenuItem, menu_view};
 use mini_raft_presenter::cluster_view::nodes::{LaneView, NodeView, StageView};
 use mini_raft_presenter::graphics::node_state::NodeState;
 use mini_raft_presenter::graphics::plane::Point;
-use mini_raft_presenter::msg::{ClusterMsg, Msg, PageView, Selection, SelectionMsg};
+use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::stage::view::{MessageView, links_view};
 use mini_raft_presenter::stage_layout::geometry::Geometry;
 use mini_raft_presenter::stage_layout::messages_in_flight::{
@@ -21,7 +21,6 @@ use super::messages::Messages;
 use super::node_menu::NodeMenu;
 use super::nodes::Nodes;
 use super::power::PowerButtons;
-use crate::state::use_preferences;
 use crate::test_support::{Mounted, attribute, settled};
 
 fn leader() -> NodeView {
@@ -42,7 +41,6 @@ fn stage() -> StageView {
 }
 
 fn ring(stage: RwSignal<StageView>) -> impl IntoView {
-    use_preferences().view.set(PageView::Laboratory);
     view! {
         <svg><Nodes scene=Signal::default() stage=stage.into() focus_menu=RwSignal::new(false)/></svg>
         <PowerButtons stage=stage.into()/>
@@ -115,7 +113,6 @@ async fn a_click_cuts_a_link_both_ways_and_heals_it_if_either_way_is_cut() {
 #[wasm_bindgen_test]
 async fn the_menu_offers_what_applies_and_more_shows_the_rest() {
     let mounted = Mounted::new(|| {
-        use_preferences().view.set(PageView::Laboratory);
         let (menu, stage) = (Signal::stored(menu_view(&stage(), 0)), Signal::stored(stage()));
         view! { <NodeMenu menu stage focus_menu=RwSignal::new(false)/> }
     });

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::cluster_view::run_source::RunSource;
-use mini_raft_presenter::msg::{ClusterMsg, PageView};
+use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::experiment::view::{CITIES, next_city};
 use mini_raft_presenter::panels::state_machines::form::Operation;
 use mini_raft_presenter::panels::state_machines::view::MachinesView;
+use mini_raft_presenter::session::{Feature, RunKind};
 use mini_raft_presenter::t;
 use web_sys::SubmitEvent;
 
@@ -48,7 +49,6 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             operation.set(Operation::Set);
         }
     });
-    let page_view = use_preferences().view;
     let city = use_run()
         .view(Refresh::Event, |session| session.shows_play_scenario().then(|| next_city(session.world())));
     let is_typed = StoredValue::new(false);
@@ -57,7 +57,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         let is_suggestion = !is_typed.get_value() && CITIES.contains(&value.read_untracked().as_str());
         if let Some(city) = city.get()
             && is_suggestion
-            && page_view.get() == PageView::Play
+            && shared.has(Feature::Introduction)
         {
             value.set(city.to_owned());
         }
@@ -132,7 +132,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                 <label
                     class="request-once"
                     title=t!("No other node is asked if this one refuses, or does not answer")
-                    hidden=move || shared.stage.read().source != RunSource::Simulation || shared.is_by_hand.get()
+                    hidden=move || shared.stage.read().source != RunSource::Simulation || shared.screen.get().run == RunKind::ByHand
                 >
                     <input
                         type="checkbox"

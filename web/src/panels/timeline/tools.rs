@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_presenter::msg::{BranchMsg, Direction, Msg, PlaybackMsg, SelectionMsg};
+use mini_raft_presenter::session::Feature;
 
 use super::branches::BranchesButton;
 use super::{TimelineState, ZOOM};
@@ -15,7 +16,7 @@ pub fn TimeTools() -> impl IntoView {
     let view = state.view;
     let zoom = move |factor| state.zoom(factor, state.now_us.get_untracked());
     view! {
-        <Show when=move || !shared.shows_message_log()>
+        <Show when=move || !shared.has(Feature::Findings)>
             <Tool name="Redo" key="Ctrl Y" msg=BranchMsg::Redo disabled=Signal::derive(move || !view.read().can_redo)/>
             <BranchesButton view/>
             <Tool name="Previous event" key="Shift N" msg=SelectionMsg::StepEvent(Direction::Previous) repeats=true/>
@@ -33,7 +34,7 @@ pub fn TimeTools() -> impl IntoView {
         <button type="button" title="Or press + on the timeline" data-repeats="" on:click=move |_| zoom(1.0 / ZOOM)>
             "Show less time"
         </button>
-        <Show when=move || !shared.shows_message_log()>
+        <Show when=move || !shared.has(Feature::Findings)>
             <Tool name="Ten seconds on" key="G" msg=PlaybackMsg::SkipAhead/>
         </Show>
     }

@@ -7,7 +7,8 @@ mod tools;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::msg::{Msg, PageView};
+use mini_raft_presenter::msg::{Msg, PageView, Projector};
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 
@@ -18,31 +19,28 @@ use super::scenarios::ScenarioMenu;
 use super::source::Source;
 use crate::browser;
 use crate::panels::lesson::SkipToLesson;
-use crate::state::{Dialog, remember_view, use_dialogs, use_dispatcher, use_preferences, use_shared};
+use crate::state::{Dialog, remember_view, use_dialogs, use_dispatcher, use_shared};
 use crate::ui::{Glyph, Icon};
 
 #[component]
 pub fn TopBar() -> impl IntoView {
     let dialogs = use_dialogs();
-    let prefs = use_preferences();
     let shared = use_shared();
     let has_all = move || shared.shows(Part::Laboratory);
-    // A lecturer goes from one scenario to the next.
-    let has_menu = move || has_all() || (prefs.projector.get() && prefs.view.get() == PageView::Play);
     view! {
         <header class="top">
             <SkipToLesson/>
             <h1 translate="no" class="brand">"Mini-Raft"</h1>
             <ViewSwitch/>
             <div class="top-run">
-                <Show when=has_menu><ScenarioMenu/></Show>
+                <Show when=move || shared.has(Feature::ScenarioMenu)><ScenarioMenu/></Show>
                 <Source/>
                 <Show when=move || has_all() && shared.shows(Part::Checks)><Checks/></Show>
                 <Show when=has_all><Tools/></Show>
             </div>
-            <Show when=move || !prefs.embedded.get()><LanguageOffer/></Show>
+            <Show when=move || shared.has(Feature::LanguageOffer)><LanguageOffer/></Show>
             <div class="top-end">
-                <Show when=move || prefs.projector.get()><ProjectorButton/></Show>
+                <Show when=move || shared.screen.get().is_on_projector><ProjectorButton/></Show>
                 <LanguageMenu/>
                 <button
                     class="share-open"
@@ -72,7 +70,7 @@ pub fn TopBar() -> impl IntoView {
 /// The switch between the views. It has links, because scripts find the playback's Play as the button of that name.
 #[component]
 fn ViewSwitch() -> impl IntoView {
-    let prefs = use_preferences();
+    let shared = use_shared();
     let dispatcher = use_dispatcher();
     let link = move |view: PageView| {
         let switch = move |event: MouseEvent| {
@@ -81,16 +79,16 @@ fn ViewSwitch() -> impl IntoView {
                 return;
             }
             event.prevent_default();
-            if view == PageView::Laboratory {
-                prefs.suspend_projector();
-            }
             remember_view(view);
             dispatcher.send(Msg::SwitchView(view));
+            if view == PageView::Laboratory && shared.screen.get_untracked().is_on_projector {
+                dispatcher.send(Msg::SetProjector(Projector::Suspended));
+            }
         };
         view! {
             <a
                 href=browser::with_language(&format!("#view={}", view.name()))
-                aria-current=move || (prefs.view.get() == view).then_some("page")
+                aria-current=move || (shared.screen.get().view == view).then_some("page")
                 on:click=switch
             >
                 {view.label()}
@@ -102,15 +100,15 @@ fn ViewSwitch() -> impl IntoView {
 
 #[component]
 fn ProjectorButton() -> impl IntoView {
-    let projector = use_preferences().projector;
+    let dispatcher = use_dispatcher();
     view! {
         <button
             class="square projector"
             type="button"
             aria-label=t!("Projector")
             title=t!("For a projector: large, with few panels (Z)")
-            aria-pressed=move || projector.get().to_string()
-            on:click=move |_| projector.update(|on| *on = !*on)
+            aria-pressed="true"
+            on:click=move |_| dispatcher.send(Msg::ToggleProjector)
         >
             <Icon glyph=Glyph::Projector/>
         </button>

@@ -3,7 +3,7 @@
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg};
+use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg, Msg};
 use web_sys::{MouseEvent, SubmitEvent};
 
 use crate::panels::timeline::TimeTools;
@@ -22,7 +22,6 @@ pub(super) fn Tools() -> impl IntoView {
 /// The button *Tools* and its popover. A click on an item closes it, unless the item has `data-repeats`.
 #[component]
 fn Menu() -> impl IntoView {
-    let prefs = use_preferences();
     let shared = use_shared();
     let dispatcher = use_dispatcher();
     let menu = NodeRef::<html::Div>::new();
@@ -64,7 +63,7 @@ fn Menu() -> impl IntoView {
             <section>
                 <h3>"Page"</h3>
                 <button type="button" popovertarget="legend">"Legend"</button>
-                <button class="projector" type="button" on:click=move |_| prefs.projector.set(true)>
+                <button class="projector" type="button" on:click=move |_| dispatcher.send(Msg::ToggleProjector)>
                     "Projector"<kbd translate="no" aria-hidden="true">"Z"</kbd>
                 </button>
                 <ThemeButton/>

@@ -4,8 +4,8 @@ use mini_raft_core::sim::{Client, World};
 use mini_raft_course::experiments::{Experiment, SERVERS, acts_for_visitor};
 
 use super::steps::{Step, next_step, success};
-use crate::msg::{ClusterMsg, Msg, PageView, PlaybackMsg};
-use crate::session::PageSession;
+use crate::msg::{ClusterMsg, Msg, PlaybackMsg};
+use crate::session::{Feature, PageSession};
 use crate::tr;
 
 /// The values that the card and the form offer, one after the other. The scripted client writes none of them.
@@ -74,7 +74,7 @@ pub fn experiment_view(session: &PageSession) -> Option<ExperimentView> {
 
 /// Whether the card asks what will become of a write, which the visitor has yet to send.
 pub(crate) fn asks_about_write(session: &PageSession) -> bool {
-    if session.view() != PageView::Play {
+    if !session.screen().has(Feature::Introduction) {
         return false;
     }
     let Some((_, actions)) = experiment_view(session).and_then(|card| card.step.button) else { return false };

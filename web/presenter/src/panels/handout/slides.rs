@@ -1,14 +1,12 @@
 //! The handout of a lecture by hand: a slide for each move.
 
-use mini_raft_course::parts::Parts;
-
 use crate::cluster_view::nodes::StageView;
 use crate::msg::{ByHandMsg, Msg};
 use crate::panels::by_hand::view::{ByHandView, by_hand_view};
-use crate::panels::stage::scene::{Scene, scene};
+use crate::panels::stage::scene::{Scene, scene_on};
 use crate::panels::stage::slide::{SlideLogs, slide_logs};
 use crate::panels::stage::waiting::{WaitingLink, waiting_links};
-use crate::session::{Movement, PageSession};
+use crate::session::{Movement, Narration, PageSession, Screen};
 
 /// The size of the stage on a slide, in CSS pixels. The page has more room than this, so the labels grow.
 const STAGE: (f64, f64) = (560.0, 520.0);
@@ -28,8 +26,8 @@ pub fn has_slides(session: &PageSession) -> bool {
     !session.run().moves().is_empty() && !session.has_open_question()
 }
 
-/// Returns a slide for the start and for each move, with these parts, if the run [has slides](has_slides).
-pub fn slides(session: &PageSession, parts: Parts) -> Vec<Slide> {
+/// Returns a slide for the start and for each move, if the run [has slides](has_slides).
+pub fn slides(session: &PageSession) -> Vec<Slide> {
     let moves = session.run().moves().len();
     if !has_slides(session) {
         return Vec::new();
@@ -47,7 +45,7 @@ pub fn slides(session: &PageSession, parts: Parts) -> Vec<Slide> {
         slides.push(Slide {
             words: by_hand_view(&lecture),
             stage: lecture.stage(),
-            scene: scene(&lecture, parts),
+            scene: scene_on(&lecture, Screen { narration: Narration::Move, ..session.screen() }),
             waiting: waiting_links(&lecture),
             logs: slide_logs(&lecture, &Scene::default(), &[]),
         });

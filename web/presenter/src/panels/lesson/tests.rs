@@ -5,7 +5,6 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::{Attempt, Page};
-use mini_raft_course::parts::Parts;
 use mini_raft_course::syllabus::Syllabus;
 use serde_json::{Value, json};
 
@@ -277,7 +276,7 @@ fn only_the_subject_of_a_card_is_in_the_note() {
     for (link, names) in [("#lesson=7.1", &["node-0"][..]), ("#lesson=7.2", &[])] {
         let mut session = answered("#lesson=7.3", &["Yes."]);
         session.update(Msg::OpenLink(link.to_owned()));
-        let note = note(&scene(&session, session.course.parts().expect(link)), f64::INFINITY);
+        let note = note(&scene(&session), f64::INFINITY);
         let of_servers = note.iter().filter(|it| it.rank > Rank::Group);
         assert_eq!(Vec::from_iter(of_servers.map(|it| &it.sentences[0][..6])), names);
     }
@@ -286,17 +285,16 @@ fn only_the_subject_of_a_card_is_in_the_note() {
 #[test]
 fn the_note_leaves_to_the_card_what_is_over_until_the_student_selects_the_server() {
     let sentences = |session: &PageSession| -> Vec<String> {
-        let reports = note(&scene(session, Parts::ALL), f64::INFINITY);
+        let reports = note(&scene(session), f64::INFINITY);
         reports.into_iter().flat_map(|report| report.sentences).collect()
     };
     let waiting = answered("#lesson=3.2", &["No."]);
     assert_eq!(sentences(&waiting), ["node-0 needs 2 more answers for “city = Rome”."]);
 
     let mut elected = answered("#lesson=1.2", &["node-1"]);
-    let parts = elected.course.parts().expect("it is open");
-    assert_eq!(note(&scene(&elected, parts), f64::INFINITY), []);
+    assert_eq!(note(&scene(&elected), f64::INFINITY), []);
     elected.update(SelectionMsg::Select(Selection::Node(1)));
-    let reports = note(&scene(&elected, parts), f64::INFINITY);
+    let reports = note(&scene(&elected), f64::INFINITY);
     assert_eq!(reports[0].sentences, ["node-1 has enough votes: it is elected."]);
 }
 
@@ -391,7 +389,7 @@ fn a_server_without_its_disk_shows_that_it_has_no_vote_only_after_the_answer() {
 fn the_stage_gives_its_verdict_only_after_the_answer() {
     let note_at = |mut session: PageSession, page| {
         session.update(CourseMsg::GoTo(page));
-        note(&scene(&session, session.course.parts().expect("it is open")), f64::INFINITY)
+        note(&scene(&session), f64::INFINITY)
     };
     for (question, page, said) in [("#lesson=3.2", 2, "No."), ("#lesson=7.3", 0, "Yes.")] {
         let mut unanswered = PageSession::new(1.0);

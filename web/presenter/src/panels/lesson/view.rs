@@ -293,7 +293,7 @@ fn task_rule(task: &Task, session: &PageSession) -> String {
     for forbidden in &task.forbid {
         let action = scenario_reader::Action::ALL.iter().find(|action| action.as_str() == forbidden.act);
         if let Some(&action) = action
-            && session.course.parts().is_some_and(|parts| parts.has(Part::of_action(action)))
+            && session.screen().allows(Part::of_action(action))
         {
             actions.push(text::condition::action(forbidden.act));
         }

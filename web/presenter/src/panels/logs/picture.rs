@@ -17,10 +17,10 @@ use super::view::{LogView, labelled_log_view};
 use crate::analysis::data::{has_only_term, op_of};
 use crate::cluster_view::log::LogCell;
 use crate::graphics::entry::Mark;
-use crate::msg::{PageView, Unit};
+use crate::msg::Unit;
 use crate::panels::stage::reason::shown_reason;
 use crate::panels::state_machines::light::lit_entries;
-use crate::session::PageSession;
+use crate::session::{Feature, PageSession};
 use crate::text::labels::{numbered_value_words, request_number_words};
 use crate::{text, tr};
 
@@ -56,8 +56,7 @@ pub fn log_picture(session: &PageSession, stretches: &[Stretch], options: &Pictu
     for (row, lit) in view.rows.iter_mut().zip(lit_entries(session)) {
         row.just_applied = lit;
     }
-    // Learn does not show the fields that explain the marks.
-    if session.view() != PageView::Learn || options.parts.has(Part::Laboratory) {
+    if session.screen().has(Feature::MessageNames) {
         view.message = MessageMarks::of(session).unwrap_or_default();
     }
     // Fold logs that begin before the recent indexes or are too wide, or whose columns must stay put under the mouse.
@@ -190,7 +189,7 @@ fn priorities(view: &LogView, session: &PageSession, stretches: &[Stretch], focu
     wanted.extend(view.notes.iter().map(removed_indexes));
     for note in &view.notes {
         // The entry that matched stands before the removed ones. Unfolding it would shift them during the removal.
-        if removed_indexes(note).is_empty() || !session.is_free_run() {
+        if removed_indexes(note).is_empty() || !session.screen().is_free_run() {
             wanted.push(compared_indexes(note));
         }
     }

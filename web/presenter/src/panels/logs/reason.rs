@@ -62,7 +62,6 @@ fn mark_last_entries(view: &mut LogView, session: &PageSession) {
 #[cfg(test)]
 mod tests {
     use mini_raft_course::attempt::Page;
-    use mini_raft_course::parts::Parts;
 
     use super::*;
     use crate::analysis::membership::MemberKind;
@@ -92,7 +91,7 @@ mod tests {
     }
 
     fn spoken(session: &PageSession) -> String {
-        let pictures = drawing(&scene(session, Parts::ALL), &[]).badges;
+        let pictures = drawing(&scene(session), &[]).badges;
         pictures
             .into_iter()
             .filter(|picture| picture.kind.name() == "reason")
@@ -116,9 +115,7 @@ mod tests {
         assert_eq!(columns(&page_with(13, "first sends")), ["old [●|●|●|●]", "new [●|●|●|]"]);
         let session = page_with(13, "still runs");
         assert_eq!(columns(&session), ["new [●|●|●|]"]);
-        assert!(
-            scene(&session, Parts::ALL).faces[3].sentence().is_some_and(|words| words.ends_with("removed."))
-        );
+        assert!(scene(&session).faces[3].sentence().is_some_and(|words| words.ends_with("removed.")));
     }
 
     #[test]

@@ -19,7 +19,7 @@ pub fn are_logs_the_subject(session: &PageSession) -> bool {
     let Some(open) = session.course.lesson_of(session.run()) else {
         return are_given || (session.counterexample().is_some() && has_turned_to_logs());
     };
-    let shows_logs = session.course.parts().is_some_and(|parts| parts.has(Part::Logs));
+    let shows_logs = session.screen().parts.has(Part::Logs);
     if !shows_logs || matches!(open.attempt.page(), Page::Task(_)) {
         return false;
     }

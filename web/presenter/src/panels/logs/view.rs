@@ -102,7 +102,7 @@ pub(super) fn labelled_log_view(session: &PageSession, count: u64, label: fn(&Pa
     }
 
     // Logs are compared by their terms, which the first lesson has not introduced.
-    if session.course.parts().is_none_or(|parts| parts.has(Part::Terms)) {
+    if session.screen().parts.has(Part::Terms) {
         view.notes = log_notes(session.analysis(), view.first);
     }
     view.beside = side_columns(session, &view.notes);

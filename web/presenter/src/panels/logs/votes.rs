@@ -12,7 +12,7 @@ use crate::tr;
 
 /// Returns the column during an election. A lesson without logs always has it, once the timers have brought up elections.
 pub(super) fn vote_column(session: &PageSession, notes: &[LogNote]) -> Option<SideColumn> {
-    let parts = session.course.parts().unwrap_or(Parts::ALL);
+    let parts = session.screen().parts;
     if !shows_votes(session, notes, parts) {
         return None;
     }
@@ -44,7 +44,7 @@ fn latest_poll(session: &PageSession, notes: &[LogNote]) -> Poll {
 }
 
 fn poll_column(session: &PageSession, Poll { term, choices }: Poll) -> SideColumn {
-    let parts = session.course.parts().unwrap_or(Parts::ALL);
+    let parts = session.screen().parts;
     let title = if !parts.has(Part::Terms) || term.0 == 0 {
         tr!("title of a column" => "voted for")
     } else if parts.has(Part::Logs) {

@@ -1,14 +1,14 @@
 //! The words of a lesson's card, of Play's card and of the inspector, as lines of plain text.
 
-use mini_raft_course::parts::{Part, Parts};
+use mini_raft_course::parts::Part;
 
 use super::news::as_sentence;
-use crate::msg::{PageView, Selection};
+use crate::msg::Selection;
 use crate::panels::experiment::view::experiment_view;
 use crate::panels::inspector::view::inspector_view;
 use crate::panels::lesson::view::{ChoiceSign, LessonView, QuestionView, lesson_view};
 use crate::panels::stage::reason::reason_sentences;
-use crate::session::PageSession;
+use crate::session::{Feature, PageSession};
 use crate::{t, text, tr};
 
 /// What the cards say at one moment.
@@ -30,12 +30,12 @@ pub(super) struct Cards {
 }
 
 impl Cards {
-    pub(super) fn of(session: &PageSession, parts: Parts) -> Cards {
+    pub(super) fn of(session: &PageSession) -> Cards {
         let mut cards = Cards {
-            heading: session.view().label().to_owned(),
+            heading: session.screen().view.label().to_owned(),
             run: session.run().id(),
             is_playing: session.player.is_playing() && !session.run().is_by_hand(),
-            explanation: explanation(session, parts),
+            explanation: explanation(session),
             ..Cards::default()
         };
         if let Some(lesson) = lesson_view(session) {
@@ -44,7 +44,7 @@ impl Cards {
             cards.shows_everything = lesson.shows_everything == Some(true);
             cards.heading = lesson.title;
             cards.page = Some((lesson.link, lesson.at));
-        } else if session.view() == PageView::Play
+        } else if session.screen().has(Feature::Introduction)
             && let Some(experiment) = experiment_view(session)
         {
             cards.can_wait = experiment.step.button.is_none() && experiment.success.is_none();
@@ -142,7 +142,8 @@ fn question_lines(question: &QuestionView) -> Vec<String> {
     lines
 }
 
-fn explanation(session: &PageSession, parts: Parts) -> Option<(Selection, Vec<String>)> {
+fn explanation(session: &PageSession) -> Option<(Selection, Vec<String>)> {
+    let parts = session.screen().parts;
     let selection = session.selection.current();
     // To cut a link selects it too. In the laboratory, the inspector is one of several tabs.
     let is_asked_for = !matches!(selection, Selection::Nothing | Selection::Link { .. });

@@ -8,8 +8,6 @@ pub(crate) mod news;
 #[cfg(test)]
 mod tests;
 
-use mini_raft_course::parts::Parts;
-
 use self::cards::Cards;
 use crate::analysis::announcements::Announcement;
 use crate::analysis::news::News;
@@ -40,8 +38,8 @@ pub struct Speaker {
 }
 
 impl Speaker {
-    /// Returns what to announce at this real time, on a page that shows these parts.
-    pub fn update(&mut self, session: &mut PageSession, parts: Parts, now_ms: f64) -> Option<String> {
+    /// Returns what to announce at this real time.
+    pub fn update(&mut self, session: &mut PageSession, now_ms: f64) -> Option<String> {
         if self.revision == Some(session.player.revision) && session.player.announcer.is_empty() {
             self.due_ms = None;
             return None;
@@ -53,7 +51,7 @@ impl Speaker {
         self.due_ms = None;
         self.revision = Some(session.player.revision);
 
-        let cards = Cards::of(session, parts);
+        let cards = Cards::of(session);
         let new_lines = cards.lines_since(&self.cards);
         let is_playing = session.player.is_playing();
         let silence_ms = now_ms - self.spoke_ms;
@@ -69,7 +67,7 @@ impl Speaker {
         }
         // Only now do the cards count as heard, so lines that were held back above are still new at the next call.
         self.cards = cards;
-        let mut sentences = self.take_news(session, parts);
+        let mut sentences = self.take_news(session);
         sentences.extend(new_lines);
         if sentences.is_empty() {
             return None;
@@ -83,7 +81,7 @@ impl Speaker {
         self.due_ms.is_some()
     }
 
-    fn take_news(&mut self, session: &mut PageSession, parts: Parts) -> Vec<String> {
+    fn take_news(&mut self, session: &mut PageSession) -> Vec<String> {
         let mut chosen = Vec::new();
         for announcement in session.player.announcer.take() {
             match announcement {
@@ -95,12 +93,13 @@ impl Speaker {
             }
             chosen.push(announcement);
         }
-        news::sentences(&chosen, session, parts)
+        news::sentences(&chosen, session)
     }
 }
 
 /// Returns the title of the browser's tab. Play is the front page, so it keeps the title that the page loads with.
-pub fn page_title(session: &PageSession, view: PageView) -> String {
+pub fn page_title(session: &PageSession) -> String {
+    let view = session.screen().view;
     match (view, session.course.open()) {
         (PageView::Play, _) => t!("Mini-Raft: five Raft nodes in your browser").to_owned(),
         (PageView::Learn, Some(open)) => format!("{} · Mini-Raft", open.title()),

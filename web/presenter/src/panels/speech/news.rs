@@ -15,13 +15,13 @@ use crate::tr;
 const SENTENCES_MAX: usize = 5;
 
 /// Words the announcements that are still true, each once.
-pub(crate) fn sentences(all: &[Announcement], session: &PageSession, parts: Parts) -> Vec<String> {
+pub(crate) fn sentences(all: &[Announcement], session: &PageSession) -> Vec<String> {
     let mut sentences = Vec::new();
     for announcement in all.iter().rev() {
         let is_essential =
             matches!(announcement, Announcement::Answer(_) | Announcement::News(News::Violation));
         if (is_essential || sentences.len() < SENTENCES_MAX)
-            && let Some(sentence) = sentence(announcement, session, parts).map(as_sentence)
+            && let Some(sentence) = sentence(announcement, session).map(as_sentence)
             && !sentences.contains(&sentence)
         {
             sentences.push(sentence);
@@ -38,7 +38,8 @@ pub(super) fn as_sentence(words: String) -> String {
     if has_end { words } else { full_stop(&words) }
 }
 
-pub(crate) fn sentence(announcement: &Announcement, session: &PageSession, parts: Parts) -> Option<String> {
+pub(crate) fn sentence(announcement: &Announcement, session: &PageSession) -> Option<String> {
+    let parts = session.screen().parts;
     let is_laboratory = parts.has(Part::Laboratory);
     match announcement {
         Announcement::News(news) => of_news(news, session, parts),

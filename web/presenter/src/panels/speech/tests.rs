@@ -1,7 +1,6 @@
 //! What a listener hears in the first lessons and in the experiments.
 
 use mini_raft_course::attempt::Action;
-use mini_raft_course::parts::Part;
 
 use super::*;
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PlaybackMsg, Unit};
@@ -52,9 +51,7 @@ impl Listener {
         for _ in 0..(ms / FRAME_MS) as usize {
             self.now_ms += FRAME_MS;
             self.session.advance(FRAME_MS, || false);
-            let parts =
-                self.session.course.parts().unwrap_or(Parts::ALL.without(Parts::of(&[Part::Laboratory])));
-            self.heard.extend(self.speaker.update(&mut self.session, parts, self.now_ms));
+            self.heard.extend(self.speaker.update(&mut self.session, self.now_ms));
         }
     }
 }

@@ -67,7 +67,7 @@ pub(super) fn lease_view(moment: &Moment) -> Option<LeaseView> {
     let holder = lease.map(|lease| lease.holder.to_string()).unwrap_or_default();
     let is_shown = match moment.reason {
         Some(reason) => reason == Reason::Lease,
-        None => moment.parts.has(Part::Reads) && moment.rank(&holder, Rank::Leader) != Rank::Aside,
+        None => moment.screen.parts.has(Part::Reads) && moment.rank(&holder, Rank::Leader) != Rank::Aside,
     };
     // A run by hand never has bars, so it needs no room for them.
     if !is_shown || moment.analysis.is_by_hand() {

@@ -25,7 +25,7 @@ fn at_answer(lesson: u32) -> PageSession {
 }
 
 fn shown(session: &PageSession) -> Scene {
-    scene(session, session.course.parts().expect("it is open"))
+    scene(session)
 }
 
 fn tags(session: &PageSession, node: usize) -> Vec<String> {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use mini_raft_core::raft::{NodeId, Rule};
-use mini_raft_course::parts::{Part, Parts};
+use mini_raft_course::parts::Part;
 use mini_raft_course::reason::Reason;
 
 use super::badge::Tag;
@@ -20,7 +20,7 @@ use super::two_groups::{Band, two_groups};
 use super::values::{shown_key, value_view};
 use crate::analysis::{Analysis, BRIEFLY};
 use crate::msg::Selection;
-use crate::session::PageSession;
+use crate::session::{Feature, Narration, PageSession, Screen};
 use crate::stage_layout::arrangement::Arrangement;
 use crate::stage_layout::geometry::Geometry;
 use crate::t;
@@ -58,7 +58,7 @@ pub struct Scene {
 pub(super) struct Moment<'a> {
     pub(super) analysis: Analysis<'a>,
     pub(super) names: Names,
-    pub(super) parts: Parts,
+    pub(super) screen: Screen,
     pub(super) geometry: &'a Geometry,
     /// The reason that the page draws.
     pub(super) reason: Option<Reason>,
@@ -66,12 +66,8 @@ pub(super) struct Moment<'a> {
     pub(super) topic: Option<Reason>,
     /// Whether the run is Play's scenario.
     pub(super) is_play_scenario: bool,
-    /// See [`PageSession::is_free_run`].
-    pub(super) is_free_run: bool,
     /// See [`Scene::yields_to_caption`].
     pub(super) yields_to_caption: bool,
-    /// See [`PageSession::follows_data`].
-    pub(super) follows_data: bool,
     /// The names of the servers and clients at which the user or a lesson points.
     subject: Option<Vec<String>>,
     /// Whether the card of a lesson describes this moment.
@@ -80,16 +76,20 @@ pub(super) struct Moment<'a> {
     is_asked: bool,
 }
 
-/// Returns the scene of a page that shows these parts.
-pub fn scene(session: &PageSession, parts: Parts) -> Scene {
-    let moment = Moment::of(session, parts);
+pub fn scene(session: &PageSession) -> Scene {
+    scene_on(session, session.screen())
+}
+
+/// Returns the scene for another screen than the session's own.
+pub(crate) fn scene_on(session: &PageSession, screen: Screen) -> Scene {
+    let moment = Moment::of(session, screen);
     let stage = &session.player.stage;
     let mut scene = Scene {
         geometry: stage.geometry.clone(),
-        yields_to_card: yields_to_card(session),
+        yields_to_card: screen.narration == Narration::Card,
         yields_to_caption: moment.yields_to_caption,
         faces: Vec::new(),
-        clients: if parts.has(Part::Clients) { clients(&moment) } else { Vec::new() },
+        clients: if screen.parts.has(Part::Clients) { clients(&moment) } else { Vec::new() },
         groups: groups(&moment),
         bands: two_groups(session).bands,
         sites: stage.sites.iter().map(|site| site_view(&moment, site)).collect(),
@@ -118,17 +118,9 @@ pub fn scene(session: &PageSession, parts: Parts) -> Scene {
     scene
 }
 
-fn yields_to_card(session: &PageSession) -> bool {
-    // A user who selects a server wants to read about it.
-    if matches!(session.selection.current(), Selection::Node(_)) {
-        return false;
-    }
-    session.course.tells_present(session.run())
-}
-
 /// Returns the face of each server. A deposed leader is marked as wrong if a client has a wrong answer from it.
 fn faces(moment: &Moment, clients: &[ClientView]) -> Vec<Face> {
-    let key = if moment.parts.has(Part::Data) { shown_key(moment) } else { None };
+    let key = if moment.screen.parts.has(Part::Data) { shown_key(moment) } else { None };
     let mut faces = Vec::new();
     for (machine, news) in moment.analysis.world.machines().iter().zip(moment.analysis.log_events()) {
         let mut face = describe(moment, machine, news, key.as_deref());
@@ -139,7 +131,7 @@ fn faces(moment: &Moment, clients: &[ClientView]) -> Vec<Face> {
         }
         faces.push(face);
     }
-    if moment.follows_data
+    if moment.screen.has(Feature::AllKeys)
         && let Some(key) = &key
     {
         light_values(moment.analysis, key, &mut faces);
@@ -157,7 +149,7 @@ fn light_values(analysis: Analysis, key: &str, faces: &mut [Face]) {
 
 /// Returns the key whose value stands in each server.
 pub(crate) fn key_on_stage(session: &PageSession) -> Option<Arc<str>> {
-    shown_key(&Moment::of(session, Parts::ALL))
+    shown_key(&Moment::of(session, session.screen()))
 }
 
 /// Returns a number that changes whenever time alone may have changed the scene: all the time while a lease runs out
@@ -173,7 +165,7 @@ pub fn tick(session: &PageSession) -> u64 {
 
 /// Whether the servers have data that the stage does not show: another key, or the rest of a long value.
 pub fn hides_data(session: &PageSession) -> bool {
-    let moment = Moment::of(session, Parts::ALL);
+    let moment = Moment::of(session, session.screen());
     let Some(shown) = shown_key(&moment) else { return false };
     moment.analysis.world.machines().iter().any(|machine| {
         let mut pairs = machine.kv().into_iter().flat_map(|kv| kv.iter());
@@ -184,18 +176,16 @@ pub fn hides_data(session: &PageSession) -> bool {
 }
 
 impl<'a> Moment<'a> {
-    pub(super) fn of(session: &'a PageSession, parts: Parts) -> Moment<'a> {
+    pub(super) fn of(session: &'a PageSession, screen: Screen) -> Moment<'a> {
         Moment {
             analysis: session.analysis(),
             names: session.names(),
-            parts,
+            screen,
             geometry: &session.player.stage.geometry,
             reason: shown_reason(session),
             topic: lesson_topic(session),
             is_play_scenario: session.shows_play_scenario(),
-            is_free_run: session.is_free_run(),
             yields_to_caption: session.leaves_news_to_caption(),
-            follows_data: session.follows_data(),
             subject: match session.selection.current() {
                 Selection::Node(node) => Some(vec![NodeId(node).to_string()]),
                 _ => session.course.subject(session.run()),
@@ -207,7 +197,7 @@ impl<'a> Moment<'a> {
 
     /// Whether the page shows this part, and no question is open that an explanation could give away.
     pub(super) fn explains(&self, part: Part) -> bool {
-        self.parts.has(part) && !self.is_asked
+        self.screen.parts.has(part) && !self.is_asked
     }
 
     /// Whether a lesson is about the voting rule, and its run leaves that rule out.

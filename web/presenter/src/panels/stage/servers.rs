@@ -70,7 +70,7 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>
     let violation =
         if moment.explains(Part::Checks) { moment.analysis.part_in_violation(server) } else { None };
     // While the page hides roles, `None` leaves out everything below that depends on the role.
-    let node = if moment.parts.has(Part::Roles) { machine.node() } else { None };
+    let node = if moment.screen.parts.has(Part::Roles) { machine.node() } else { None };
     let is_deposed = node.is_some_and(|node| is_deposed(moment.analysis.world, node));
     let tally = node.and_then(|node| tally(moment, node));
 
@@ -149,7 +149,7 @@ fn tags(
     }
     let (sync_min, _) = machine.disk().sync_range();
     let (_, usual_sync_max) = moment.analysis.world.setup().disk.sync;
-    if sync_min > usual_sync_max && moment.parts.has(Part::Hardware) {
+    if sync_min > usual_sync_max && moment.screen.parts.has(Part::Hardware) {
         tags.push(Tag::new(t!("slow disk"), Tone::Quiet));
     }
     // The reason for stepping down needs the badge's second row to itself.
@@ -161,7 +161,7 @@ fn tags(
 
 /// Returns the comparison of terms after which a leader has just stepped down.
 fn higher_term_tag(moment: &Moment, machine: &Machine) -> Option<Tag> {
-    if !moment.parts.has(Part::Terms) {
+    if !moment.screen.parts.has(Part::Terms) {
         return None;
     }
     let News::Deposed { term, .. } = moment.analysis.step_down(machine.id())? else { return None };
@@ -246,7 +246,7 @@ fn status_tag(
     if moment.shows_missing_voting_rule() && is_voting_follower(world, machine) {
         return Some(StatusTag::IgnoresLogs);
     }
-    if moment.parts.has(Part::Logs) && matches!(news, Some(LogNews::Installed(_))) {
+    if moment.screen.parts.has(Part::Logs) && matches!(news, Some(LogNews::Installed(_))) {
         return Some(StatusTag::GotSnapshot);
     }
     // Followers are briefly behind after each write, so only a member that the user or a lesson points at gets the tag.
@@ -278,7 +278,7 @@ fn membership_tag(moment: &Moment, server: NodeId) -> Option<StatusTag> {
 
 /// Returns how a server has just handled a repeated request, if the stage should show that.
 fn shown_repeat(moment: &Moment, machine: &Machine) -> Option<Repeat> {
-    if !moment.parts.has(Part::Logs) || moment.is_play_scenario {
+    if !moment.screen.parts.has(Part::Logs) || moment.is_play_scenario {
         return None;
     }
     let repeat = moment.analysis.latest_repeat(machine)?;

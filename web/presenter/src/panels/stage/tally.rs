@@ -16,7 +16,7 @@ use crate::{tr, trn};
 /// Returns the tally that the stage shows at this server, if any.
 pub(super) fn tally(moment: &Moment, node: &Node<Switchable>) -> Option<Tally> {
     // The votes of a new leader stay until a follower confirms an entry that the page shows.
-    let has_copy = moment.parts.has(Part::Logs)
+    let has_copy = moment.screen.parts.has(Part::Logs)
         && node.progress().any(|(_, follower)| follower.match_index > Index::ZERO);
     if !has_copy && let Some(votes) = moment.analysis.vote_tally(node) {
         return Some(votes);
@@ -113,7 +113,7 @@ fn progress_sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally, c
         ],
         (Subject::Committed(id), _) => {
             let entry = entry_name(moment, id);
-            let committed = committed_word(moment.parts);
+            let committed = committed_word(moment.screen.parts);
             // Translators: {committed} is "committed" or "final".
             vec![tr!("{server} has enough answers: {entry} is {committed}.")]
         }

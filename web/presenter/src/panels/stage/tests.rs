@@ -33,7 +33,7 @@ fn assert_says(scenario: &Scenario, expected: &[&str]) {
     let (mut session, mut said) = (playing(scenario, 1.0), BTreeSet::new());
     for ms in (0..scenario.until.0 / 1_000).step_by(5) {
         run_to(&mut session, ms);
-        let scene = scene(&session, Parts::ALL);
+        let scene = scene(&session);
         let drawing = drawing(&scene, &[]);
         let pictures = [drawing.background, drawing.badges].into_iter().flatten();
         said.extend(pictures.map(|picture| picture.sentence));
@@ -102,7 +102,7 @@ fn a_broken_guarantee_stays_marked() {
         let mut session = playing(&scenario, 1.0);
         run_to(&mut session, 60_000);
         session.update(ClusterMsg::Crash(session.world().leader().expect("a leader").0));
-        let scene = scene(&session, Parts::ALL);
+        let scene = scene(&session);
         let is_in_note = note(&scene, 0.0).iter().any(|it| it.rank == Rank::Wrong);
         assert!(is_in_note || scene.clients.iter().any(|it| it.is_wrong), "{:?}", scenario.setup.without);
     }
@@ -138,7 +138,7 @@ fn an_old_leader_is_not_ruled_out_while_its_successor_has_the_entry() {
         {"at_ms": 350, "do": "timeout", "node": "node-1"}"#;
     let mut session = playing(&story("", steps), 1.0);
     run_to(&mut session, 390);
-    let scene = scene(&session, Parts::ALL);
+    let scene = scene(&session);
     assert!(scene.faces[0].is_deposed);
     let report = scene.faces[0].report.as_ref().expect("it counts");
     assert_eq!(
@@ -167,7 +167,7 @@ fn a_screen_reader_hears_the_rate_of_a_clock_once() {
     let mut session =
         playing(&story("", r#"{"at_ms": 400, "do": "clock", "node": "node-1", "rate": 2}"#), 1.0);
     run_to(&mut session, 500);
-    let description = scene(&session, Parts::ALL).faces[1].sentence().unwrap_or_default();
+    let description = scene(&session).faces[1].sentence().unwrap_or_default();
     let heard = format!("{} {description}", session.stage().nodes[1].label());
     assert_eq!(heard.matches("clock ×2").count(), 1, "{heard}");
 }
@@ -188,7 +188,7 @@ fn words_at_answer(lesson: u32) -> String {
     let pages = &session.course.open().expect("it is open").attempt.pages;
     let answer = pages.iter().position(|page| *page == Page::Answer).expect("it has one");
     session.update(CourseMsg::GoTo(answer));
-    let scene = scene(&session, session.course.parts().expect("it is open"));
+    let scene = scene(&session);
     note(&scene, f64::INFINITY)
         .iter()
         .flat_map(|report| report.sentences.clone())
@@ -207,7 +207,7 @@ fn scene_at(link: &str, (width, height): (f64, f64)) -> Scene {
     session.update(Msg::StageSize { width, height });
     session.update(Msg::OpenLink(link.to_owned()));
     session.arrange(0.0, &|| Movement::Jump);
-    scene(&session, session.course.parts().expect("it is open"))
+    scene(&session)
 }
 
 #[test]
@@ -227,7 +227,7 @@ fn with_a_correct_clock_the_lease_is_over_while_the_promise_holds() {
     let pages = &session.course.open().expect("it is open").attempt.pages;
     let answer = pages.iter().position(|page| *page == Page::Answer).expect("it has one");
     session.update(CourseMsg::GoTo(answer + 1));
-    let view = scene(&session, Parts::ALL).lease.expect("it has bars");
+    let view = scene(&session).lease.expect("it has bars");
     let [promise, lease] = &view.bars[..] else { panic!("{view:?}") };
     assert!(lease.span.end < view.now && view.now < promise.span.end, "{view:?}");
 }
@@ -254,7 +254,7 @@ fn a_skipped_entry_stands_beside_the_session_that_caused_it() {
 fn a_tally_says_final_until_the_course_says_committed() {
     for (link, words) in [("#lesson=0.6", "is final"), ("#lesson=2.4", "is committed")] {
         let session = crate::test_support::opened(link);
-        let scene = scene(&session, session.course.parts().expect("it is open"));
+        let scene = scene(&session);
         let report = scene.faces[0].report.as_ref().expect("the leader has just committed");
         assert!(report.sentences[0].contains(words), "{report:?}");
     }
@@ -288,7 +288,7 @@ fn a_client_shows_a_very_long_value_on_a_phone() {
     session.update(Msg::StageSize { width: 360.0, height: 228.0 });
     session.update(set("city", &"W".repeat(40)));
     session.arrange(0.0, &|| Movement::Jump);
-    let pictures = drawing(&scene(&session, Parts::ALL), &[]).background;
+    let pictures = drawing(&scene(&session), &[]).background;
     assert!(pictures.iter().any(|it| format!("{:?}", it.figures).contains("W…W")), "{pictures:?}");
 }
 
@@ -326,7 +326,7 @@ fn the_count_stops_at_the_majority_even_if_more_answers_arrive_with_it() {
     let mut session = playing(&scenario, 1.0);
     let counts = (300..400).filter_map(|ms| {
         run_to(&mut session, ms);
-        Some(scene(&session, Parts::ALL).faces[0].counts.first()?.count.voters_with(Answer::Yes).len())
+        Some(scene(&session).faces[0].counts.first()?.count.voters_with(Answer::Yes).len())
     });
     assert_eq!(counts.max(), Some(3));
 }
@@ -361,7 +361,7 @@ fn a_long_name_of_a_city_is_whole_and_a_value_never_reads_as_a_term_or_a_role() 
         let mut session = playing(&story("", &step), 1.0);
         session.update(Msg::StageSize { width: 820.0, height: 438.0 });
         run_to(&mut session, 600);
-        let scene = scene(&session, Parts::ALL);
+        let scene = scene(&session);
         let shown = scene.faces[0].value.as_ref().expect("it has a value");
         assert_eq!((shown.words.as_str(), shown.is_quoted), (value, is_quoted));
         assert!(f64::from(shown.size) * scene.geometry.scale >= 11.0, "{shown:?}");
@@ -375,14 +375,14 @@ fn a_long_value_keeps_its_key_on_a_phone() {
     let (width, height) = PHONE_STAGE;
     session.update(Msg::StageSize { width, height });
     run_to(&mut session, 600);
-    let shown = scene(&session, Parts::ALL).faces.remove(0).value.expect("it has a value");
+    let shown = scene(&session).faces.remove(0).value.expect("it has a value");
     assert_eq!(shown.key, "job: ");
     assert!(shown.words.starts_with("lig") && shown.is_condensed, "{shown:?}");
 }
 
 fn tag_words(session: &PageSession) -> Vec<String> {
     let what_if = what_if_view(session.world(), Overlays::default());
-    let badges = badges(&scene(session, Parts::ALL), &session.stage().nodes, &what_if, Parts::ALL);
+    let badges = badges(&scene(session), &session.stage().nodes, &what_if, Parts::ALL);
     badges.into_iter().flat_map(|it| it.tags).map(|tag| tag.words).collect()
 }
 
@@ -392,11 +392,9 @@ fn every_candidate_shows_its_count_and_the_note_names_two_or_the_selected_one() 
     let mut session = playing(&story("", &Vec::from_iter(steps).join(",")), 1.0);
     run_to(&mut session, 9);
     let subjects = |session: &PageSession| {
-        Vec::from_iter(
-            note(&scene(session, Parts::ALL), f64::INFINITY).iter().map(|it| it.sentences[0][..6].to_owned()),
-        )
+        Vec::from_iter(note(&scene(session), f64::INFINITY).iter().map(|it| it.sentences[0][..6].to_owned()))
     };
-    assert!(scene(&session, Parts::ALL).faces.iter().all(|it| it.counts[0].count.missing() == 1));
+    assert!(scene(&session).faces.iter().all(|it| it.counts[0].count.missing() == 1));
     assert_eq!(subjects(&session), ["node-0", "node-1"]);
     session.update(SelectionMsg::Select(Selection::Node(1)));
     assert_eq!(subjects(&session), ["node-1"]);
@@ -418,7 +416,7 @@ fn a_saved_picture_has_every_entry_and_hatches_those_that_could_be_lost() {
     run_to(&mut session, 350);
     let logs = slide_logs(
         &session,
-        &scene(&session, Parts::ALL),
+        &scene(&session),
         &what_if_view(session.world(), Overlays::of_letters("F")).safe,
     );
     let marks =
@@ -433,7 +431,7 @@ fn sites_are_named_and_spoken_and_go_away_with_their_run() {
     let mut session = PageSession::new(1.0);
     let mut sites_at = |link: &str| {
         session.update(Msg::OpenLink(link.to_owned()));
-        let pictures = drawing(&scene(&session, Parts::ALL), &[]).background;
+        let pictures = drawing(&scene(&session), &[]).background;
         let names = pictures.iter().filter(|it| it.kind.name() == "site-name").count();
         (
             names,

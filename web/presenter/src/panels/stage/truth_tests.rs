@@ -1,7 +1,6 @@
 //! The tallies, values and groups on the stage agree with the trace, at thousands of moments of many random runs.
 
 use mini_raft_core::raft::{NodeId, RoleName};
-use mini_raft_course::parts::Parts;
 
 use super::figure::Tone;
 use super::groups::GroupKind;
@@ -42,7 +41,7 @@ fn what_the_stage_shows_is_true() {
 }
 
 fn judge_tallies(run: &RandomRun, verdicts: &mut Verdicts) {
-    let (moment, witness) = (Moment::of(&run.session, Parts::ALL), &run.witness);
+    let (moment, witness) = (Moment::of(&run.session, run.session.screen()), &run.witness);
     for id in witness.ids() {
         let server = witness.server(id);
         let Some(tally) = moment.analysis.node(id).and_then(|node| tally(&moment, node)) else {
@@ -131,7 +130,7 @@ fn has_arrived(run: &RandomRun, id: NodeId, tally: &Tally, voter: NodeId, answer
 }
 
 fn judge_scene(run: &RandomRun, data: &Data, verdicts: &mut Verdicts) {
-    let (scene, witness) = (scene(&run.session, Parts::ALL), &run.witness);
+    let (scene, witness) = (scene(&run.session), &run.witness);
     assert!(!scene.faces.iter().any(|face| face.is_wrong), "these runs do not break a guarantee");
     for group in
         scene.groups.iter().filter(|group| matches!(group.kind, GroupKind::Side | GroupKind::Minority))
@@ -146,7 +145,7 @@ fn judge_scene(run: &RandomRun, data: &Data, verdicts: &mut Verdicts) {
         };
         verdicts.judge(run, "Group", &tone, is_closed && is_right);
     }
-    let Some(key) = shown_key(&Moment::of(&run.session, Parts::ALL)) else { return };
+    let Some(key) = shown_key(&Moment::of(&run.session, run.session.screen())) else { return };
     for (id, face) in witness.ids().zip(&scene.faces) {
         assert_eq!(face.value.is_none(), witness.server(id).is_down);
         let Some(shown) = &face.value else { continue };

@@ -11,6 +11,7 @@ use super::scene::Moment;
 use crate::analysis::data::{Agreement, LOOK_BACK, command, is_invented, stored_keys, value};
 use crate::graphics::text_width::{fitted, text_width};
 use crate::msg::is_you;
+use crate::session::Feature;
 use crate::{t, tr};
 
 /// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.
@@ -69,7 +70,7 @@ pub(super) fn shown_key(moment: &Moment) -> Option<Arc<str>> {
         }
     }
     // Until a new key has a value, the servers go on showing what they have.
-    last_requested_key(world, |op| !moment.follows_data || !writes_new_key(world, op))
+    last_requested_key(world, |op| !moment.screen.has(Feature::AllKeys) || !writes_new_key(world, op))
         .or_else(|| last_recorded_key(world))
         .or_else(|| first_stored_key(world))
         .or_else(|| last_requested_key(world, |_| true))
@@ -134,7 +135,7 @@ pub(super) fn value_view(moment: &Moment, machine: &Machine, key: &str) -> Optio
     let has_other_keys = may_have_other_keys(world, key);
     let needs_key = has_other_keys || is_quoted || is_number || !is_set;
     // The key changes with the user's requests, and the table below the logs has the whole value.
-    let is_key_first = has_other_keys && moment.follows_data;
+    let is_key_first = has_other_keys && moment.screen.has(Feature::AllKeys);
 
     // Key and value share the room in the smallest font, and then the font grows. Unless the key comes first, it is
     // added only if it still fits.

@@ -9,11 +9,11 @@ use mini_raft_sim::servers::log_of;
 use super::view::KEYS_MAX;
 use crate::analysis::data::{LOOK_BACK, has_only_term, op_of, stored_keys};
 use crate::panels::stage::scene::key_on_stage;
-use crate::session::PageSession;
+use crate::session::{Feature, PageSession};
 
 /// Whether the page shows the table without a click: in Play and the laboratory, once the run has a second key.
 pub fn has_table(session: &PageSession) -> bool {
-    if !session.follows_data() {
+    if !session.screen().has(Feature::AllKeys) {
         return false;
     }
     let world = session.world();

@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
-use crate::session::PageSession;
+use crate::session::{Feature, PageSession};
 
 /// Returns the indexes of the entries that are lit in each log, in the order of the servers.
 pub fn lit_entries(session: &PageSession) -> Vec<Range<u64>> {
-    if !session.follows_data() {
+    if !session.screen().has(Feature::AllKeys) {
         return Vec::new();
     }
     session.analysis().just_applied().into_iter().map(|applied| applied.indexes).collect()

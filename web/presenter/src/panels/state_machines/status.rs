@@ -32,9 +32,9 @@ pub fn form_status(session: &PageSession) -> FormStatus {
     FormStatus {
         state: Some(view.state),
         result: view.in_plain_words(),
-        is_told_elsewhere: session.is_free_run()
+        is_told_elsewhere: session.screen().is_free_run()
             && (fits_visitor_corner(session, &latest.request) || is_listed_as_lost()),
-        exceptions: if session.is_free_run() { exceptions(session) } else { String::new() },
+        exceptions: if session.screen().is_free_run() { exceptions(session) } else { String::new() },
     }
 }
 

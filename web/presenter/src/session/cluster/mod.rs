@@ -54,7 +54,7 @@ impl PageSession {
     /// Executes an action in a simulation that runs by itself. Some actions first move the run to a later moment, at
     /// which they can have their effect.
     fn change_simulation(&mut self, msg: &ClusterMsg) -> Result<(), String> {
-        let is_free_run = self.is_free_run();
+        let is_free_run = self.screen().is_free_run();
         // The visitor's requests must reach the log in order, so wait until this one cannot overtake an earlier one.
         if is_free_run && matches!(msg, ClusterMsg::Request { .. }) {
             visitor_requests::cancel_retries(&mut self.player.run);

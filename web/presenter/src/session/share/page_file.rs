@@ -43,13 +43,13 @@ impl PageSession {
     }
 
     /// Returns the file that opens what is on the screen, in its view.
-    pub fn page_file(&self, is_on_projector: bool) -> PageFile {
+    pub fn page_file(&self) -> PageFile {
         let lesson = self.course.lesson_of(self.run());
         let mut link = self.link_to_screen();
         if !link.is_empty() && lesson.is_none() {
             link += &format!("&view={}", self.view().name());
         }
-        if !link.is_empty() && is_on_projector {
+        if !link.is_empty() && self.screen().is_on_projector {
             link += "&projector";
         }
         // The title is translated. The file's name is not, because it keeps only ASCII letters and digits.
@@ -69,11 +69,12 @@ mod tests {
     fn the_file_of_a_lesson_opens_its_step_and_has_no_answers() {
         let (mut teacher, mut student) = (session(), session());
         teacher.update(Msg::OpenLink("#questions=1.1".to_owned()));
-        let before = teacher.page_file(true);
+        teacher.update(Msg::ToggleProjector);
+        let before = teacher.page_file();
         teacher.update(CourseMsg::Answer(Vec::new()));
         teacher.update(ShareMsg::Refresh);
         assert!(teacher.progress().said.is_some());
-        assert_eq!((&teacher.page_file(true), &*before.link), (&before, "#questions=1.1&projector"));
+        assert_eq!((&teacher.page_file(), &*before.link), (&before, "#questions=1.1&projector"));
         student.update(Msg::OpenLink(before.link));
         assert!(student.shows_lesson() && student.progress().said.is_none());
     }

@@ -5,7 +5,6 @@ use mini_raft_core::sim::Machine;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::moves::Move;
-use mini_raft_course::parts::Parts;
 use mini_raft_course::what_if::risk::{Risk, risk};
 use mini_raft_sim::servers::log_of;
 
@@ -189,7 +188,7 @@ fn messages_and_tags_have_the_typed_names_and_scripts_keep_the_ids() {
             shown.extend([format!("{} → {}", card.from, card.to), card.words, style.label]);
         }
         session.arrange(0.0, &|| crate::session::Movement::Jump);
-        let drawing = drawing(&scene(&session, Parts::ALL), &[]);
+        let drawing = drawing(&scene(&session), &[]);
         for picture in drawing.background.into_iter().chain(drawing.badges) {
             let words = |figure| if let Figure::Text { words, .. } = figure { Some(words) } else { None };
             shown.insert(session.names().in_text(&picture.sentence));
@@ -305,7 +304,7 @@ fn a_typed_leader_is_in_office_and_waits() {
 #[test]
 fn a_server_shows_only_a_value_that_an_entry_shows() {
     let values = |session: &PageSession| -> Vec<String> {
-        scene(session, Parts::ALL).faces.into_iter().filter_map(|it| Some(it.value?.words)).collect()
+        scene(session).faces.into_iter().filter_map(|it| Some(it.value?.words)).collect()
     };
     let mut session = typed("1/1/1");
     make(&mut session, "lead 1, copy 2 2");

@@ -4,7 +4,6 @@ use mini_raft_core::raft::{EntryId, Fact, Log, RoleName};
 use mini_raft_core::rng::Rng;
 use mini_raft_core::sim::{Client, Command, EventKind, Machine, World};
 use mini_raft_course::experiments::{CLIENTS, Experiment};
-use mini_raft_course::parts::Parts;
 use mini_raft_sim::servers::{are_connected, has_broken_link, reaches_majority};
 
 use super::bookmarks::reloaded;
@@ -307,12 +306,12 @@ fn is_anybody_recovering(session: &PageSession) -> bool {
 
 pub(super) fn note_text(session: &mut PageSession) -> String {
     session.arrange(0.0, &|| Movement::Jump);
-    let reports = note(&scene(session, Parts::ALL), f64::INFINITY);
+    let reports = note(&scene(session), f64::INFINITY);
     text::sentences(reports.into_iter().flat_map(|report| report.sentences))
 }
 
 fn spoken_split(session: &PageSession) -> String {
-    speech::news::sentence(&Announcement::News(News::Partitioned), session, Parts::ALL).expect("it is split")
+    speech::news::sentence(&Announcement::News(News::Partitioned), session).expect("it is split")
 }
 
 #[test]

@@ -161,7 +161,7 @@ fn a_clock_can_be_slowed_after_the_answer_that_does_so() {
 
 #[test]
 fn the_stage_names_the_slow_disks() {
-    let faces = scene(&at_link("#faq=endless-elections&embed"), Parts::ALL).faces;
+    let faces = scene(&at_link("#faq=endless-elections&embed")).faces;
     let are_named: Vec<bool> =
         faces.iter().map(|face| face.sentence().is_some_and(|words| words.contains("slow disk"))).collect();
     assert_eq!(are_named, [false, true, true]);
@@ -170,7 +170,7 @@ fn the_stage_names_the_slow_disks() {
 #[test]
 fn the_stage_names_a_leader_that_has_just_stepped_down() {
     let tagged = |session: &PageSession| {
-        let faces = scene(session, Parts::ALL).faces;
+        let faces = scene(session).faces;
         faces.iter().rposition(|face| face.sentence().is_some_and(|words| words.contains("stepped down")))
     };
     let mut session = at_link(&format!("{LINK}&embed"));
@@ -195,7 +195,7 @@ fn an_answer_is_shared_embedded_and_saved_by_its_id() {
     let mut session = at_link(LINK);
     session.update(ShareMsg::Refresh);
     assert_eq!([session.link_to_screen(), Subject::link(&session)], [LINK; 2]);
-    assert_eq!(shown(&at_link(&session.page_file(false).link)), shown(&session));
+    assert_eq!(shown(&at_link(&session.page_file().link)), shown(&session));
     let embedded = at_link(&format!("{LINK}&embed=stage,logs"));
     assert!(embedded.faq_caption().is_some() && !embedded.player.is_playing());
     assert!(at_link(&format!("{LINK}&embed=stage&play")).player.is_playing());

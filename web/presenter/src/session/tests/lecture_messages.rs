@@ -1,7 +1,5 @@
 //! A message of a lecture says what it asks or answers: on the stage, in the name of its move, and on a slide.
 
-use mini_raft_course::parts::Parts;
-
 use super::by_hand::{after, logs, make, opened};
 use super::lectures::{choose, deliver, marks, remark, send, waiting};
 use super::*;
@@ -104,7 +102,7 @@ fn a_slide_says_what_waits_on_each_link_however_crowded_it_is() {
     for server in 1..=5 {
         choose(&mut session, server, "Time out");
     }
-    let slide = slides(&session, Parts::ALL).pop().expect("slides");
+    let slide = slides(&session).pop().expect("slides");
     let stacks = stacks(&slide.waiting, &slide.stage.geometry, &[]);
     let mut printed = footnotes(&stacks);
     for stack in stacks {

@@ -4,7 +4,6 @@ use mini_raft_core::raft::RoleName;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::moves::by_hand::{GAP, next_rest};
 use mini_raft_course::moves::{Move, SmallMove};
-use mini_raft_course::parts::Parts;
 use mini_raft_sim::servers::log_of;
 
 use super::by_hand::{TO_C, after, at_c, caption, logs, make, opened, wait};
@@ -198,7 +197,7 @@ fn an_append_counts_once_although_its_client_asks_two_leaders() {
         by_hand_view(&session).remark,
         "Entry 5 repeats a request, so node-1 skips it: it counts once."
     );
-    let printed = slides(&session, Parts::ALL).pop().expect("slides");
+    let printed = slides(&session).pop().expect("slides");
     assert!(printed.words.remark.ends_with("it counts once."), "{printed:?}");
     assert_eq!(format!("{:?}", printed.logs).matches("\"skipped\"").count(), 1);
     deliver(&mut session, "S2 → c1");
@@ -447,7 +446,7 @@ fn a_handout_has_a_slide_for_each_move() {
     let last = by_hand_view(&session);
     session.update(ByHandMsg::LetItRun);
     play_until(&mut session, "a leader", |it| it.world().leader().is_some());
-    let slides = slides(&session, Parts::ALL);
+    let slides = slides(&session);
     let waiting = slides.iter().map(|slide| slide.waiting.iter().map(|it| it.messages.len()).sum::<usize>());
     assert_eq!(waiting.collect::<Vec<_>>(), [0, 0, 4, 8, 8, 8, 8]);
     assert_eq!((&slides[6].words.caption, &slides[6].words.checked), (&last.caption, &last.checked));
@@ -497,6 +496,6 @@ fn a_server_that_cannot_stand_is_refused_for_its_own_reason() {
 fn a_slide_draws_the_term_of_a_no_op_once() {
     let mut session = typed("1/1/1");
     make(&mut session, "lead 1");
-    let printed = slides(&session, Parts::ALL).pop().expect("slides");
+    let printed = slides(&session).pop().expect("slides");
     assert_eq!(format!("{:?}", printed.logs).matches("\"t2\"").count(), 1);
 }

@@ -68,7 +68,7 @@ impl PageSession {
     /// Takes the news for a screen reader.
     fn hear(&mut self) -> Vec<String> {
         let waiting = self.player.announcer.take();
-        crate::panels::speech::news::sentences(&waiting, self, mini_raft_course::parts::Parts::ALL)
+        crate::panels::speech::news::sentences(&waiting, self)
     }
 
     fn refusal(&self) -> Option<&str> {

@@ -1,7 +1,5 @@
 //! In Play, only the caption tells the news. It can be read, and it agrees with the picture.
 
-use mini_raft_course::parts::Parts;
-
 use super::experiments::{act, caption, note_text};
 use super::first_minute::after;
 use super::visitor::{leader, run_for};
@@ -20,7 +18,7 @@ fn the_note_tells_of_a_server_only_on_request_but_a_screen_reader_gets_its_repor
     act(&mut session, set("city", "Oslo"));
     run_for(&mut session, 200);
     assert_eq!(note_text(&mut session), "");
-    assert!(scene(&session, Parts::ALL).faces[leader as usize].report.is_some());
+    assert!(scene(&session).faces[leader as usize].report.is_some());
     session.update(SelectionMsg::Select(Selection::Node(leader)));
     assert!(note_text(&mut session).starts_with(&format!("node-{leader}")));
 }
@@ -100,7 +98,7 @@ fn a_removed_leader_is_not_called_behind() {
     act(&mut session, set("city", "Oslo"));
     run_for(&mut session, 1_000);
     session.update(SelectionMsg::Select(Selection::Node(old)));
-    assert_eq!(scene(&session, Parts::ALL).faces[old as usize].tags, []);
+    assert_eq!(scene(&session).faces[old as usize].tags, []);
     assert_eq!(difference(session.world()), None);
 }
 

@@ -43,7 +43,7 @@ fn a_built_in_run_is_translated_only_where_its_name_is_shown() {
         translate(name, "示例");
         assert_eq!((&*session.run_name(), &*session.run().to_scenario().name), ("示例", name));
         session.update(ShareMsg::Refresh);
-        let file = session.page_file(false);
+        let file = session.page_file();
         assert_eq!((&*handout(&session).title, &*file.title), ("示例", "示例 · Mini-Raft"));
         assert!(file.name.is_ascii() && file.name != "mini-raft.html");
         session.update(ByHandMsg::Begin);

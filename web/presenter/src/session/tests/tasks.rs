@@ -163,7 +163,7 @@ fn only_the_lesson_about_sessions_draws_the_number_of_a_request() {
             session.advance(5.0 * FRAME_MS, || false);
             let words = |payload| text::labels::plain_words(session.world(), &session.names(), payload);
             messages.extend(session.world().flights().map(|flight| words(&flight.payload)));
-            let scene = scene(&session, session.course.parts().expect("a lesson is open"));
+            let scene = scene(&session);
             clients.extend(scene.clients.iter().map(|it| it.sentence()));
         }
         let logs = log_view(&session, 40);

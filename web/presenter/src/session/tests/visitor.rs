@@ -1,7 +1,6 @@
 //! The visitor is one person: their writes keep their order, and the page accounts for each.
 
 use mini_raft_core::rng::Rng;
-use mini_raft_course::parts::Parts;
 use mini_raft_sim::servers::log_of;
 
 use super::bookmarks::reloaded;
@@ -37,7 +36,7 @@ fn numbers(session: &PageSession, node: u32) -> Vec<u32> {
 
 /// Returns what the stage says of each person but the scripted client.
 fn people(session: &PageSession) -> Vec<String> {
-    let clients = scene(session, Parts::ALL).clients;
+    let clients = scene(session).clients;
     clients.iter().filter(|client| client.name != "app").map(|client| client.sentence()).collect()
 }
 
