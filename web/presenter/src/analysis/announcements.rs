@@ -34,7 +34,8 @@ impl Analysis<'_> {
         // The end of the user's request is both a milestone and a request.
         events.dedup_by_key(|event| event.seq);
         for event in events.into_iter().rev() {
-            let news = self.news_in(event);
+            // `Announcement::Answer` has the result of a read.
+            let news = self.news_in(event).filter(|news| !matches!(news, News::Read(_)));
             let other = match &event.kind {
                 EventKind::Violation(_) => Some(Announcement::Finding(event.clone().into())),
                 EventKind::Fault(_) if news.is_none() => Some(Announcement::Command(event.clone().into())),

@@ -5,9 +5,11 @@ use mini_raft_core::raft::{EntryId, Fact, Index, NodeId, Payload, Refusal, RoleN
 use mini_raft_core::sim::{Command, DropReason, Event, EventKind, Machine, Target, World};
 use mini_raft_core::time::Micros;
 
+use super::Analysis;
 use super::data::op_of;
+use super::importance::Importance;
+use super::reads::{ReadAnswer, arrived_answer};
 use super::votes::won_as_outsider;
-use super::{Analysis, BRIEFLY};
 use crate::history::past_events::Past;
 
 /// Something that has happened.
@@ -19,6 +21,8 @@ pub enum News {
     Requested {
         op: Op,
     },
+    /// The user's read has its answer.
+    Read(ReadAnswer),
     Crashed {
         node: NodeId,
         was_leader: bool,
@@ -120,18 +124,6 @@ pub enum News {
     },
 }
 
-/// How much a piece of news matters, from the least to the most.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Importance {
-    /// It happens all the time in a healthy cluster.
-    Routine,
-    /// The leader or the members have changed, or a log was repaired.
-    Change,
-    /// The user or the scenario has done it.
-    Action,
-    Violation,
-}
-
 impl News {
     pub fn importance(&self) -> Importance {
         match self {
@@ -142,6 +134,7 @@ impl News {
             | News::Retired { .. }
             | News::MembersCommitted { .. }
             | News::Replaced { .. }
+            | News::Read(_)
             | News::RetryCommitted { .. }
             | News::SnapshotInstalled { .. } => Importance::Change,
             News::Violation => Importance::Violation,
@@ -164,12 +157,6 @@ impl News {
 }
 
 impl<'a> Analysis<'a> {
-    /// Returns the news of the present moment, for somebody who has not seen what led to it. An election ends it.
-    pub fn latest_news(self) -> Option<News> {
-        let events = self.milestones(0, self.since(BRIEFLY)).into_iter();
-        events.take_while(|event| !begins_election(event)).find_map(|event| self.news_in(event))
-    }
-
     /// Returns the news from the event `seq` and the moment `at` on, in order, each with the number of its event.
     pub fn news_from(self, seq: u64, at: Micros) -> impl Iterator<Item = (News, u64)> {
         let events = self.milestones(seq, at).into_iter().rev();
@@ -231,6 +218,7 @@ fn news(event: &Event, world: &World, past: Past) -> Option<News> {
     Some(match (&event.kind, event.node) {
         (EventKind::Violation(_), _) => News::Violation,
         (EventKind::Invoke { op, .. }, _) => News::Requested { op: op.clone() },
+        (EventKind::Return { .. }, _) => News::Read(arrived_answer(event)?),
         (EventKind::Fault(command), _) => return of_command(command, event, world, past),
         (EventKind::Fact(fact), Some(node)) => return of_fact(fact, node, event.term, world),
         (EventKind::Crash { .. }, Some(node)) => {

@@ -1,16 +1,20 @@
 //! The states in which a cluster can be, and which of them hold now.
 
+use std::cmp::Reverse;
+
 use mini_raft_core::kv::{KvCommand, Op};
 use mini_raft_core::raft::{Node, NodeId, RoleName, Rule, Switchable, Term};
 use mini_raft_core::sim::{EventKind, Machine, Status, World};
 use mini_raft_sim::servers::{has_broken_link, has_lost_disk, reaches, reaches_majority, voting_node, works};
 
 use super::data::command;
-use super::election::{SlowNetwork, can_elect, candidates, lost_too_many_disks, slow_network};
-use super::poll::vote_of;
+use super::election::{SlowNetwork, can_elect, lost_too_many_disks, slow_network};
+use super::election_state::election_state;
+use super::importance::Importance;
+use super::reads::{ReadAnswer, answer_in_flight, is_reading_at};
 use super::requests::SCRIPTED_CLIENT;
 use super::sides::joint_configuration;
-use super::tally::{Quorum, majority_of};
+use super::tally::{Quorum, last_old_entry, majority_of};
 use super::visitor::latest_client;
 use super::{Analysis, servers};
 
@@ -31,14 +35,24 @@ pub enum State {
     Candidate { node: NodeId, quorum: Option<Quorum>, has_timed_out: bool },
     /// A pre-candidate asks whether it could win.
     PreCandidate { node: NodeId },
+    /// A pre-candidate cannot win after the refusals that it has got. `has_leader` if they all name a leader.
+    PreVoteRefused { node: NodeId, has_leader: bool },
+    /// The only candidate of this term has too few votes, and none of its requests can bring more.
+    TooFewVotes { node: NodeId, term: Term },
     /// Several candidates ask for votes in the same term, and one can still win.
     Rivals { nodes: Vec<NodeId>, term: Term },
-    /// Several candidates have shared the votes of the running servers, and none has a majority.
+    /// Several candidates have shared the votes of the servers that they reached, and none has a majority.
     SplitVote { nodes: Vec<NodeId>, term: Term },
     /// So many servers have refused a candidate that the others are not a majority.
     Refused { node: NodeId },
     /// This is the oldest command of the leader's own term that it has not committed. Play's scripted client may have sent it.
     Copying { leader: NodeId, op: Op, quorum: Quorum, is_scripted: bool },
+    /// The leader checks that it still leads, before it answers the user's read (§8).
+    Reading { leader: NodeId },
+    /// The answer to the user's read is on its way.
+    Answering(ReadAnswer),
+    /// The leader has uncommitted entries of an earlier term, whose copies it does not count (§5.4.2).
+    OldEntries { leader: NodeId },
     /// The leader's configuration is joint, with this many old and new voters.
     Joint { leader: NodeId, old: usize, new: usize },
     /// A server has restarted with its log, and has not heard from the leader what is committed. It may also lack entries.
@@ -51,6 +65,8 @@ pub enum State {
     OldLeader { old: NodeId, new: NodeId },
     /// A candidate in this term reaches no majority, and a leader does.
     CandidateCutOff { node: NodeId, term: Term },
+    /// The same for a pre-candidate.
+    PreCandidateCutOff { node: NodeId },
     /// The link from the leader to a follower is cut.
     FollowerCutOff { node: NodeId, leader: NodeId },
     /// The latest leader is paused, and no other one reaches a majority.
@@ -93,17 +109,39 @@ impl State {
                 | State::SplitVote { .. }
                 | State::Refused { .. }
                 | State::CandidateCutOff { .. }
+                | State::PreCandidateCutOff { .. }
+                | State::PreVoteRefused { .. }
+                | State::TooFewVotes { .. }
         )
     }
 
-    /// Whether this is worth telling only because nothing else happens.
-    pub fn is_background(&self) -> bool {
-        matches!(self, State::NoLeader | State::Degraded { .. } | State::Leading { .. })
-    }
-
-    /// Whether this happens all the time in a healthy cluster.
-    pub fn is_routine(&self) -> bool {
-        self.is_background() || matches!(self, State::Copying { .. })
+    pub fn importance(&self) -> Importance {
+        match self {
+            State::NoLeader | State::Degraded { .. } | State::Leading { .. } => Importance::Background,
+            State::FollowerCutOff { .. } => Importance::Link,
+            State::CandidateCutOff { .. }
+            | State::PreCandidateCutOff { .. }
+            | State::PreVoteRefused { .. }
+            | State::Behind { .. }
+            | State::OldEntries { .. } => Importance::Server,
+            State::OldLeader { .. } | State::LeaderCutOff { .. } | State::LeaderPaused { .. } => {
+                Importance::Leader
+            }
+            State::Copying { .. } | State::Reading { .. } | State::Unanswered { .. } => Importance::Routine,
+            State::TooFewRunning { .. }
+            | State::DisksLost { .. }
+            | State::Disconnected
+            | State::TooSlow(_)
+            | State::Candidate { .. }
+            | State::PreCandidate { .. }
+            | State::TooFewVotes { .. }
+            | State::Rivals { .. }
+            | State::SplitVote { .. }
+            | State::Refused { .. }
+            | State::Answering(_)
+            | State::Joint { .. }
+            | State::Recovering { .. } => Importance::Change,
+        }
     }
 }
 
@@ -115,6 +153,12 @@ impl Analysis<'_> {
 
     /// Returns the states that hold now, the most important first. There is at least one.
     pub fn states(self) -> Vec<State> {
+        let mut states = self.unsorted_states();
+        states.sort_by_key(|state| Reverse(state.importance()));
+        states
+    }
+
+    fn unsorted_states(self) -> Vec<State> {
         let world = self.world;
         let leaders = servers(world).filter(|node| node.role() == RoleName::Leader);
         let working = leaders.filter(|node| reaches_majority(world, node.id()));
@@ -124,7 +168,7 @@ impl Analysis<'_> {
         if let Some(obstacle) = deadlock(world).or_else(|| slow_network(world).map(State::TooSlow)) {
             return vec![obstacle];
         }
-        let states = [election(self, None), hindered_leader(world), unanswered(world)];
+        let states = [election_state(self, None), hindered_leader(world), unanswered(world)];
         let states: Vec<State> = states.into_iter().flatten().collect();
         if states.is_empty() { vec![State::NoLeader] } else { states }
     }
@@ -140,7 +184,14 @@ fn with_leader(analysis: Analysis, leader: &Server) -> Vec<State> {
     let id = leader.id();
     let configuration = leader.configuration();
     let mut states = Vec::new();
-    states.extend(election(analysis, Some(leader)));
+    states.extend(election_state(analysis, Some(leader)));
+    states.extend(answer_in_flight(world).map(State::Answering));
+    if leader.round_of_read().is_some() && is_reading_at(world, id) {
+        states.push(State::Reading { leader: id });
+    }
+    if last_old_entry(leader).is_some() {
+        states.push(State::OldEntries { leader: id });
+    }
     // `Copying` counts one majority, which would be wrong in a joint configuration: that needs two.
     if configuration.is_joint() {
         let old = configuration.outgoing().len();
@@ -179,12 +230,12 @@ fn why_not_following(analysis: Analysis, leader: &Server, server: &Server) -> Op
     let committed = leader.commit_index();
     let is_behind = server.commit_index() < committed && server.log().last().index < committed;
     match server.role() {
-        // Other roles matter here only while the server is cut off. `election` reports the connected candidates.
+        // Other roles matter here only while the server is cut off. `election_state` reports the connected candidates.
         RoleName::Leader if term < leader.current_term() && is_cut_off() => {
             Some(State::OldLeader { old: node, new: leader.id() })
         }
         RoleName::Candidate if is_cut_off() => Some(State::CandidateCutOff { node, term }),
-        RoleName::PreCandidate if is_cut_off() => Some(State::PreCandidate { node }),
+        RoleName::PreCandidate if is_cut_off() => Some(State::PreCandidateCutOff { node }),
         // No majority depends on a learner or on a server outside the cluster.
         RoleName::Follower if !leader.configuration().is_voter(node) => None,
         RoleName::Follower if !works(world, leader.id(), node) => {
@@ -235,56 +286,6 @@ fn unanswered(world: &World) -> Option<State> {
 fn hindered_leader(world: &World) -> Option<State> {
     let leader = world.leader()?;
     Some(if runs(world, leader) { State::LeaderCutOff { leader } } else { State::LeaderPaused { leader } })
-}
-
-/// Returns the latest election among the servers that reach a majority, unless this leader has won it or a later one.
-fn election(analysis: Analysis, leader: Option<&Server>) -> Option<State> {
-    let world = analysis.world;
-    let connected = || candidates(world).filter(|node| reaches_majority(world, node.id()));
-    let mut rivals: Vec<&Server> = connected()
-        .filter(|node| node.role() == RoleName::Candidate)
-        .filter(|node| leader.is_none_or(|leader| leader.current_term() < node.current_term()))
-        .collect();
-    let Some(term) = rivals.iter().map(|node| node.current_term()).max() else {
-        let asking = connected().find(|node| node.role() == RoleName::PreCandidate);
-        return asking.map(|node| State::PreCandidate { node: node.id() });
-    };
-    rivals.retain(|node| node.current_term() == term);
-    if let [only] = rivals[..] {
-        return Some(candidacy(analysis, only));
-    }
-    let nodes = rivals.iter().map(|node| node.id()).collect();
-    let can_one_win = rivals.iter().any(|rival| has_votes_left(world, rival));
-    Some(if can_one_win { State::Rivals { nodes, term } } else { State::SplitVote { nodes, term } })
-}
-
-/// Returns the state of an election with a single candidate: the votes that it needs, or that too many have refused it.
-fn candidacy(analysis: Analysis, candidate: &Server) -> State {
-    let node = candidate.id();
-    let can_still_win =
-        candidate.configuration().decides(0, |voter| candidate.votes_denied().all(|denied| denied != voter));
-    if !can_still_win {
-        return State::Refused { node };
-    }
-    let votes = analysis.votes(candidate);
-    State::Candidate {
-        node,
-        quorum: (!votes.is_joint).then_some(votes.quorum),
-        has_timed_out: analysis.has_timed_out(node),
-    }
-}
-
-/// Whether a majority has voted for this candidate, or runs and has not voted in its term.
-fn has_votes_left(world: &World, candidate: &Server) -> bool {
-    let term = candidate.current_term();
-    candidate.configuration().decides(0, |voter| {
-        let Some(machine) = world.machine(voter) else { return false };
-        let (its_term, vote) = vote_of(machine);
-        let is_free = its_term < term || (its_term == term && vote.is_none());
-        (is_free && runs(world, voter))
-            || (its_term == term && vote == Some(candidate.id()))
-            || candidate.votes_granted().any(|granted| granted == voter)
-    })
 }
 
 /// Returns why no server can become the leader of a majority.

@@ -11,6 +11,7 @@ use mini_raft_course::what_if::safety::guarantees_hold;
 use super::labels::full_stop;
 use super::{literals, names, refusal, sentences, server, tally, vote};
 use crate::analysis::news::News;
+use crate::analysis::reads::ReadAnswer;
 use crate::analysis::role::is_deposed;
 use crate::analysis::states::State;
 use crate::analysis::tally::{Quorum, majority_of};
@@ -98,6 +99,25 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
         State::PreCandidate { node } => {
             tr!("{node} times out and asks whether it could win an election.")
         }
+        State::PreVoteRefused { node, has_leader: true } => {
+            tr!("{node} was refused: the others still hear from a leader, so no election begins.")
+        }
+        State::PreVoteRefused { node, has_leader: false } => {
+            tr!("{node} asked whether it could win, and was refused. It waits for its timer.")
+        }
+        State::PreCandidateCutOff { node } => {
+            tr!("{node} hears no leader, but cannot reach a majority, so it begins no election.")
+        }
+        State::TooFewVotes { node, term } => {
+            tr!("{node} has too few votes in term {term}. The next timeout starts a new vote.")
+        }
+        State::Reading { leader } => {
+            tr!("Before it answers your read, {leader} asks a majority whether it still leads.")
+        }
+        State::Answering(ref answer) => read_answer(answer, may_cite_rule && asks_majority(world)),
+        State::OldEntries { leader } => {
+            tr!("{leader} has entries of an old term. It commits them only with an entry of its own term.")
+        }
         State::Rivals { ref nodes, .. } if may_cite_rule => {
             tr!("{servers} ask for votes, and at most one can win.", servers = names(nodes))
         }
@@ -182,7 +202,8 @@ fn is_old_leader(world: &World, id: NodeId) -> bool {
 }
 
 pub fn news(news: &News, world: &World) -> String {
-    worded(news, guarantees_hold(world))
+    let has_rule = !matches!(news, News::Read(_)) || asks_majority(world);
+    worded(news, has_rule && guarantees_hold(world))
 }
 
 /// Like [`news`], without the rule behind it.
@@ -196,6 +217,7 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
         News::Violation => tr!("Something went wrong: a guarantee of Raft is broken."),
         // Translators: {change} is always a noun: "city = Oslo", or "the deletion of “city”".
         News::Requested { ref op } => tr!("You send {change}.", change = change(op)),
+        News::Read(ref answer) => read_answer(answer, may_cite_rule),
         News::Crashed { node, was_leader: true } => {
             tr!("The leader, {node}, has crashed, so its heartbeats stop.")
         }
@@ -297,6 +319,24 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
             tr!("{leader} commits {change}: a majority has it, so it is final.", change = change(op))
         }
         News::Committed { leader, ref op } => tr!("{leader} commits {change}.", change = change(op)),
+    }
+}
+
+/// Whether every read waits for a majority. One under a lease does not, and a recording does not say.
+fn asks_majority(world: &World) -> bool {
+    world.setup().config.lease_drift_percent.is_none() && world.record().is_none()
+}
+
+fn read_answer(answer: &ReadAnswer, is_confirmed: bool) -> String {
+    let server = answer.server;
+    let result = full_stop(&match &answer.value {
+        Some(value) => tr!("{server} answers “{value}”", value = short(value)),
+        None => tr!("{server} answers that there is no such key"),
+    });
+    if is_confirmed {
+        sentences([result, tr!("It first made sure that a majority still follows it.")])
+    } else {
+        result
     }
 }
 

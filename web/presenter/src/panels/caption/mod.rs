@@ -1,6 +1,8 @@
 //! The caption under the stage: one true statement at a time about what happens, why, and what the cluster waits for.
 
 pub mod narrator;
+#[cfg(test)]
+mod present_tests;
 pub(crate) mod statement;
 #[cfg(test)]
 mod truth_tests;

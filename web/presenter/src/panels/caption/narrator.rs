@@ -1,15 +1,16 @@
 //! Decides which statement the caption shows, and for how long.
 //!
-//! The caption is about the present. A statement stays until it has been read, unless it ends or something else happens
-//! before that. Then the most important of the latest news follows, and the rest is skipped. So is a state that is
-//! about to end.
+//! The caption is about the present: it shows the most important of the states that hold and the news that has not
+//! ended. While the run plays, a true sentence stays until it can be read, and the steps that pass in that time are
+//! skipped. So is a state that is about to end. The caption never goes back to older news.
 
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::BranchId;
 
 use super::statement::Statement;
 use crate::analysis::election::slow_network;
-use crate::analysis::news::{Importance, News};
+use crate::analysis::importance::Importance;
+use crate::analysis::news::News;
 use crate::analysis::states::State;
 use crate::cluster_view::run_source::RunSource;
 use crate::session::PageSession;
@@ -29,6 +30,14 @@ const WAIT_MS_MAX: f64 = 3_000.0;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Line {
     pub(crate) statement: Statement,
+    /// The number of the event, if the statement is news.
+    pub(super) event: Option<u64>,
+}
+
+impl Line {
+    fn of_state(state: &State) -> Line {
+        Line { statement: Statement::State(state.clone()), event: None }
+    }
 }
 
 /// The memory of the caption.
@@ -43,8 +52,6 @@ pub struct Narrator {
     position: Option<Position>,
     /// The number of the first event that may still be news.
     news_from: u64,
-    /// The states that were shown, and have held since.
-    shown_states: Vec<State>,
     /// The state that was last left out because it is about to end.
     skipped: Option<State>,
     /// The state that stops the cluster.
@@ -86,19 +93,15 @@ impl Narrator {
     pub fn update(&mut self, session: &PageSession, now_ms: f64, is_held: bool) -> Line {
         let states = session.analysis().states();
         self.update_obstacle(session, &states[0]);
-        self.shown_states.retain(|known| is_among(known, &states));
         self.skipped.take_if(|skipped| !is_among(skipped, &states));
 
         let position = Position::of(session);
-        let is_playing = session.player.is_playing();
-        let previous = self.position.replace(position);
-        let continues_from = previous
-            .filter(|before| if is_playing { position.follows(*before) } else { position == *before });
+        let continues_from = self.position.replace(position).filter(|before| position.follows(*before));
         let (Some(before), Some(line)) = (continues_from, self.line.take()) else {
-            // This is the first update, or the run has jumped. The caption starts afresh.
-            self.shown_states.clear();
+            // This is the first update, or the run has jumped back. The caption starts afresh.
             self.skipped = None;
-            return self.show(at_this_moment(session, &states), position.events, session, now_ms);
+            let line = most_important(session, &states, 0, session.analysis().start_of_news());
+            return self.show(line, session, now_ms);
         };
         if has_acted(session, before) {
             // The user's action is told at once: older news is skipped, and the line counts as read.
@@ -107,23 +110,45 @@ impl Narrator {
             self.skipped = None;
         }
 
-        let (next, news_from) = if is_playing {
-            self.next(session, &states)
+        self.line = kept_true(line, &states, session);
+        let next = if session.player.is_playing() {
+            self.line_while_playing(session, &states, now_ms, is_held)
         } else {
-            (at_this_moment(session, &states), position.events)
+            self.line_while_paused(session, &states, position.events > before.events)
         };
-        let Some(statement) = kept_true(line.statement, &states) else {
-            return self.show(lasting_instead_of(next, &states, session), news_from, session, now_ms);
-        };
-        if statement == next {
-            self.news_from = news_from;
-        } else if !is_held
-            && self.gives_way(&statement, &next, session, now_ms)
-            && !self.skips(&next, session)
-        {
-            return self.show(next, news_from, session, now_ms);
+        if self.line.as_ref() == Some(&next) { next } else { self.show(next, session, now_ms) }
+    }
+
+    fn line_while_playing(
+        &mut self,
+        session: &PageSession,
+        states: &[State],
+        now_ms: f64,
+        is_held: bool,
+    ) -> Line {
+        let wait = Micros::from_millis_f64(WAIT_MS_MAX * session.player.playback.speed());
+        let next = most_important(session, states, self.news_from, session.world().now() - wait);
+        let Some(shown) = self.line.clone() else { return lasting_instead_of(next, states, session) };
+        if is_held || shown == next {
+            return shown;
         }
-        self.line.insert(Line { statement }).clone()
+        let is_read = now_ms >= self.read_at_ms;
+        let has_ended = has_ended(&shown, session);
+        if is_read && has_ended {
+            return lasting_instead_of(next, states, session);
+        }
+        let is_hurried = has_ended || is_urgent(&next.statement, &shown.statement, session);
+        let gives_way = is_read || (is_hurried && now_ms >= self.replaceable_at_ms);
+        if gives_way && !self.skips(&next.statement, session) { next } else { shown }
+    }
+
+    /// A user may pause to read the line, so it stays unless it is out of date. A step to a later event chooses again.
+    fn line_while_paused(&self, session: &PageSession, states: &[State], has_stepped: bool) -> Line {
+        let news_from = self.line.as_ref().and_then(|shown| shown.event).unwrap_or(self.news_from);
+        let next = most_important(session, states, news_from, session.analysis().start_of_news());
+        let Some(shown) = &self.line else { return next };
+        let is_outranked = next.statement.importance() > shown.statement.importance();
+        if has_stepped || is_outranked || has_ended(shown, session) { next } else { shown.clone() }
     }
 
     /// Whether a statement would end before anybody could read it. The run is simulated ahead only once for each.
@@ -165,58 +190,38 @@ impl Narrator {
             .find(|left| *left > 0.0)
     }
 
-    /// Whether a statement that is still true is replaced by the next one now.
-    ///
-    /// It is once it has been read. Something urgent replaces it earlier: a background statement after
-    /// [`READABLE_MS`], and any other after [`SHOWN_MS_MIN`].
-    fn gives_way(&self, shown: &Statement, next: &Statement, session: &PageSession, now_ms: f64) -> bool {
+    /// Makes this the present line, and sets how long it stays. All that has happened so far is no longer news.
+    fn show(&mut self, line: Line, session: &PageSession, now_ms: f64) -> Line {
+        self.read_at_ms = now_ms + NOTICE_MS + reading_ms(&line.statement.sentence(session.world()));
+        self.replaceable_at_ms = now_ms + SHOWN_MS_MIN;
+        self.news_from = session.run().event_count();
+        self.line.insert(line).clone()
+    }
+}
+
+/// Chooses among the states, and the open news from the event `seq` and the moment `at` on. News wins a tie.
+fn most_important(session: &PageSession, states: &[State], seq: u64, at: Micros) -> Line {
+    let mut open = session.analysis().open_news(seq, at);
+    open.retain(|(news, _)| is_worth_telling(news, states) && news.importance() >= states[0].importance());
+    match open.into_iter().max_by_key(|(news, event)| (news.importance(), *event)) {
+        Some((news, event)) => Line { statement: Statement::News(news), event: Some(event) },
+        None => Line::of_state(&states[0]),
+    }
+}
+
+/// Whether the next statement need not wait until the shown one has been read to its end.
+fn is_urgent(next: &Statement, shown: &Statement, session: &PageSession) -> bool {
+    match next.importance() {
         // Only a paced run leaves the time to tell of each write.
-        let has_time = session.is_paced() && (shown.is_routine() || matches!(shown, Statement::News(_)));
-        let is_old = next.is_background() || matches!(next, Statement::State(state) if self.was_shown(state));
-        let is_urgent = !is_old && (has_time || !next.is_routine());
-        now_ms >= self.read_at_ms || (is_urgent && now_ms >= self.replaceable_at_ms)
+        Importance::Routine => session.is_paced(),
+        importance => importance > Importance::Routine || importance > shown.importance(),
     }
+}
 
-    /// Makes a statement the present line, and sets how long it stays. A state that was shown before stays only briefly.
-    fn show(&mut self, statement: Statement, news_from: u64, session: &PageSession, now_ms: f64) -> Line {
-        self.read_at_ms = now_ms + NOTICE_MS + reading_ms(&statement.sentence(session.world()));
-        self.replaceable_at_ms = now_ms + if statement.is_background() { READABLE_MS } else { SHOWN_MS_MIN };
-        match &statement {
-            Statement::State(state) if self.was_shown(state) => self.read_at_ms = now_ms + SHOWN_MS_MIN,
-            Statement::State(state) => self.shown_states.push(state.clone()),
-            Statement::News(_) => {}
-        }
-        self.news_from = news_from;
-        self.line.insert(Line { statement }).clone()
-    }
-
-    fn was_shown(&self, state: &State) -> bool {
-        is_among(state, &self.shown_states)
-    }
-
-    /// Returns the next statement while the run plays, and the number of the first event that is still news after it.
-    ///
-    /// News that is not routine comes first, then a state that was not shown yet, then routine news, then the main
-    /// state. A deadlock takes the place of all other states, and ends the news so far.
-    fn next(&self, session: &PageSession, states: &[State]) -> (Statement, u64) {
-        let world = session.world();
-        let wait = WAIT_MS_MAX * session.player.playback.speed();
-        let all = session.analysis().news_from(self.news_from, world.now() - Micros::from_millis_f64(wait));
-        // Of equally important news, this takes the latest.
-        let best =
-            all.filter(|(news, _)| is_worth_telling(news, states)).max_by_key(|(news, _)| news.importance());
-        let not_shown_yet = states.iter().find(|state| !state.is_routine() && !self.was_shown(state));
-        if let Some((news, seq)) = best
-            && (not_shown_yet.is_none() || news.importance() > Importance::Routine)
-        {
-            return (Statement::News(news), seq + 1);
-        }
-        let main_state = &states[0];
-        if main_state.is_deadlock() {
-            return (Statement::State(main_state.clone()), world.event_count());
-        }
-        (Statement::State(not_shown_yet.unwrap_or(main_state).clone()), self.news_from)
-    }
+/// Whether the line has news whose next step has happened.
+fn has_ended(line: &Line, session: &PageSession) -> bool {
+    let Some(event) = line.event else { return false };
+    session.analysis().open_news(event, Micros::ZERO).iter().all(|(_, open)| *open != event)
 }
 
 fn is_among(state: &State, states: &[State]) -> bool {
@@ -231,31 +236,28 @@ fn coming_states(session: &PageSession) -> Option<Vec<State>> {
     Some(session.analysis().states_in(future.world()))
 }
 
-/// Returns the statement, unless it is about to end and one of the other present states is not.
-fn lasting_instead_of(statement: Statement, states: &[State], session: &PageSession) -> Statement {
-    if let Statement::State(state) = &statement
+/// Returns the line, unless it is about to end and one of the other present states is not.
+fn lasting_instead_of(line: Line, states: &[State], session: &PageSession) -> Line {
+    if let Statement::State(state) = &line.statement
         && states.len() > 1
         && let Some(coming) = coming_states(session)
         && !is_among(state, &coming)
         && let Some(lasting) = states.iter().find(|other| is_among(other, &coming))
     {
-        return Statement::State(lasting.clone());
+        return Line::of_state(lasting);
     }
-    statement
+    line
 }
 
-/// Returns the statement about the present moment, for somebody who has not seen what led to it.
-fn at_this_moment(session: &PageSession, states: &[State]) -> Statement {
-    match session.analysis().latest_news().filter(|news| is_worth_telling(news, states)) {
-        Some(news) => Statement::News(news),
-        None => Statement::State(states[0].clone()),
+/// Returns the line with the present counts of its state. `None` if it is no longer true.
+fn kept_true(line: Line, states: &[State], session: &PageSession) -> Option<Line> {
+    match &line.statement {
+        Statement::State(shown) => states.iter().find(|state| state.is_like(shown)).map(Line::of_state),
+        Statement::News(news) => {
+            let is_true = session.analysis().is_current(news) && is_worth_telling(news, states);
+            is_true.then_some(line)
+        }
     }
-}
-
-/// Returns the statement with the present counts of its state. `None` if that has ended.
-fn kept_true(statement: Statement, states: &[State]) -> Option<Statement> {
-    let Statement::State(shown) = &statement else { return Some(statement) };
-    states.iter().find(|state| state.is_like(shown)).cloned().map(Statement::State)
 }
 
 /// Whether the user has done something to the cluster since this position.

@@ -2,7 +2,8 @@
 
 use mini_raft_core::sim::World;
 
-use crate::analysis::news::{Importance, News};
+use crate::analysis::importance::Importance;
+use crate::analysis::news::News;
 use crate::analysis::states::State;
 use crate::text;
 
@@ -11,7 +12,7 @@ use crate::text;
 pub(crate) enum Statement {
     /// It is so now, and may end.
     State(State),
-    /// It has happened, so it stays true while the run moves forward.
+    /// It has happened, and ends with its next step.
     News(News),
 }
 
@@ -45,16 +46,10 @@ impl Statement {
         }
     }
 
-    /// Whether this happens all the time in a healthy cluster.
-    pub(super) fn is_routine(&self) -> bool {
+    pub(super) fn importance(&self) -> Importance {
         match self {
-            Statement::State(state) => state.is_routine(),
-            Statement::News(news) => news.importance() == Importance::Routine,
+            Statement::State(state) => state.importance(),
+            Statement::News(news) => news.importance(),
         }
-    }
-
-    /// Whether the caption says this only because nothing else happens.
-    pub(super) fn is_background(&self) -> bool {
-        matches!(self, Statement::State(state) if state.is_background())
     }
 }

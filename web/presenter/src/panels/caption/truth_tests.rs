@@ -1,9 +1,13 @@
 //! The caption is true at every moment of random runs with faults. A `Witness` that sees only the events judges it.
 
+use mini_raft_core::kv::{Op, Outcome};
 use mini_raft_core::raft::{Configuration, Fact, NodeId, Payload, RoleName, RoleReason, Term};
-use mini_raft_core::sim::{Command, Endpoint, Event, EventKind, Target};
+use mini_raft_core::rng::Rng;
+use mini_raft_core::sim::event::ClientAnswer;
+use mini_raft_core::sim::{Command, Endpoint, Event, EventKind, NetworkPayload, Target};
 
 use super::narrator::{Line, Narrator};
+use super::present_tests::is_next_step;
 use super::statement::Statement;
 use crate::analysis::data::op_of;
 use crate::analysis::news::News;
@@ -15,20 +19,21 @@ use crate::test_support::random_runs::witness::{Server, Witness, is_majority};
 use crate::test_support::random_runs::{
     FRAME_MS, FRAMES, PAPER, RandomRun, Verdicts, latency, playing, scenario, seeds, set,
 };
+use crate::text::reading_time::reading_ms;
 
 /// The number of characters that fit into the caption.
 const LENGTH_MAX: usize = 110;
 
 /// A page with its caption.
-struct Page {
-    session: PageSession,
+pub(super) struct Page {
+    pub(super) session: PageSession,
     narrator: Narrator,
     now_ms: f64,
     is_held: bool,
 }
 
 impl Page {
-    fn of(session: PageSession) -> Page {
+    pub(super) fn of(session: PageSession) -> Page {
         Page { session, narrator: Narrator::default(), now_ms: 0.0, is_held: false }
     }
 
@@ -38,14 +43,14 @@ impl Page {
     }
 
     /// Plays the Raft of the paper until the caption says that a server leads.
-    fn led(speed: f64) -> (Page, NodeId) {
+    pub(super) fn led(speed: f64) -> (Page, NodeId) {
         let mut page = Page::new(speed);
         page.play_until(|statement| matches!(statement, Statement::State(State::Leading { .. })));
         let leader = page.session.world().leader().expect("the caption says so");
         (page, leader)
     }
 
-    fn frame(&mut self) -> Line {
+    pub(super) fn frame(&mut self) -> Line {
         self.now_ms += FRAME_MS;
         self.session.advance(FRAME_MS, || false);
         self.narrator.update(&self.session, self.now_ms, self.is_held)
@@ -60,7 +65,7 @@ impl Page {
         (0..3_000).map(|_| self.frame()).find(|line| is_it(&line.statement)).expect("the caption says it")
     }
 
-    fn text(&self, line: &Line) -> String {
+    pub(super) fn text(&self, line: &Line) -> String {
         line.statement.sentence(self.session.world())
     }
 }
@@ -113,6 +118,51 @@ impl Witness {
             }
             State::PreCandidate { node } => {
                 self.is(node, RoleName::PreCandidate) && self.server(node).has_timed_out
+            }
+            State::PreVoteRefused { node, has_leader } => {
+                let server = self.server(node);
+                let may_agree = |id| {
+                    server.granted.contains(&id)
+                        || (!server.denied.contains(&id)
+                            && self.counts(id)
+                            && self.works(node, id)
+                            && self.works(id, node))
+                };
+                self.is(node, RoleName::PreCandidate)
+                    && !server.denied.is_empty()
+                    && !is_majority(&self.configuration(node), may_agree)
+                    && !(has_leader && nobody_leads)
+            }
+            State::PreCandidateCutOff { node } => {
+                self.is(node, RoleName::PreCandidate) && !self.has_majority(node)
+            }
+            State::TooFewVotes { node, term } => {
+                let votes = |id| {
+                    self.runs(id) && self.server(id).term == term && self.server(id).voted_for == Some(node)
+                };
+                stands_in(&node, term) && !is_majority(&self.configuration(node), votes)
+            }
+            State::Reading { leader } => {
+                let own = self.events.iter().filter_map(|event| match &event.kind {
+                    EventKind::Invoke { client, op: Op::Get { .. }, .. } if is_you(client) => Some(1),
+                    EventKind::Return { client, op: Op::Get { .. }, .. } if is_you(client) => Some(-1),
+                    _ => None,
+                });
+                self.leads(leader) && own.sum::<i32>() > 0
+            }
+            State::Answering(ref read) => self.in_flight.values().any(|payload| {
+                let NetworkPayload::Reply { answer: ClientAnswer::Done { outcome, .. }, .. } = &**payload
+                else {
+                    return false;
+                };
+                *outcome == Outcome::Value(read.value.clone())
+            }),
+            State::OldEntries { leader } => {
+                let server = self.server(leader);
+                self.leads(leader)
+                    && self
+                        .entry_at(server.last, server.commit.next())
+                        .is_some_and(|entry| entry.term < server.term)
             }
             State::Rivals { ref nodes, term } => {
                 nodes.len() > 1 && nodes.iter().all(|id| stands_in(id, term))
@@ -188,14 +238,17 @@ impl Witness {
         }
     }
 
-    fn confirms_news(&self, news: &News) -> bool {
-        let on = |node, is_it: &dyn Fn(&Event) -> bool| {
-            self.events.iter().rev().any(|it| it.node == Some(node) && is_it(it))
-        };
+    /// Returns the number of the last event that reports this news. `None` if it has never happened.
+    fn event_of(&self, news: &News) -> Option<usize> {
+        self.events.iter().rposition(|event| self.reports(event, news))
+    }
+
+    fn reports(&self, event: &Event, news: &News) -> bool {
+        let on = |node, is_it: &dyn Fn(&Event) -> bool| event.node == Some(node) && is_it(event);
         let fact = |node, is_it: &dyn Fn(&Fact) -> bool| {
             on(node, &|it| matches!(&it.kind, EventKind::Fact(fact) if is_it(fact)))
         };
-        let any = |is_it: &dyn Fn(&EventKind) -> bool| self.events.iter().rev().any(|it| is_it(&it.kind));
+        let any = |is_it: &dyn Fn(&EventKind) -> bool| is_it(&event.kind);
         let done =
             |is_it: &dyn Fn(&Command) -> bool| any(&|kind| matches!(kind, EventKind::Fault(it) if is_it(it)));
         let names = |command: &Command, from, to| command.targets() == [Target::Node(from), Target::Node(to)];
@@ -210,12 +263,21 @@ impl Witness {
             News::Requested { ref op } => {
                 any(&|kind| matches!(kind, EventKind::Invoke { op: sent, .. } if sent == op))
             }
-            News::Crashed { node, was_leader } => self.crashes.contains(&(node, was_leader)),
+            News::Crashed { node, was_leader } => {
+                on(node, &|it| matches!(it.kind, EventKind::Crash { .. }))
+                    && self.crashes.contains(&(node, was_leader))
+            }
             News::Restarted { node, is_empty } => on(
                 node,
                 &|it| matches!(it.kind, EventKind::Restart { hard_state, .. } if is_empty == (hard_state.current_term == Term::ZERO)),
             ),
-            News::Wiped { node } => self.server(node).was_ever_wiped,
+            News::Read(ref read) => {
+                let EventKind::Return { result, served_by: Some((server, _)), .. } = &event.kind else {
+                    return false;
+                };
+                *server == read.server && *result == Ok(Outcome::Value(read.value.clone()))
+            }
+            News::Wiped { node } => on(node, &|it| it.kind == EventKind::Wipe),
             News::Paused { node } => on(node, &|it| it.kind == EventKind::Pause),
             News::Resumed { node } => on(node, &|it| it.kind == EventKind::Resume),
             News::Cut { from, to, .. } => {
@@ -246,16 +308,20 @@ impl Witness {
                 let has_counts = |it: &Configuration| {
                     !it.is_joint() && (it.voters().len(), it.learners().len()) == (voters, learners)
                 };
-                self.entries.values().any(|entry| {
-                    matches!(&entry.payload, Payload::Configuration(it) if has_counts(it))
-                        && self.is_committed(entry.id())
-                        && self.leaders.get(&entry.term) == Some(&leader)
-                })
+                fact(leader, &|it| matches!(it, Fact::Committed { .. }))
+                    && self.entries.values().any(|entry| {
+                        matches!(&entry.payload, Payload::Configuration(it) if has_counts(it))
+                            && self.is_committed(entry.id())
+                            && self.leaders.get(&entry.term) == Some(&leader)
+                    })
             }
             News::Retired { node } => stepped_down(node, &|why| matches!(why, RoleReason::Removed { .. })),
             News::Won { node, term, votes } => {
                 let voters = self.ids().filter(|id| self.votes.contains(&(*id, term, node))).count();
-                self.leaders.get(&term) == Some(&node) && voters >= votes as usize
+                fact(
+                    node,
+                    &|it| matches!(*it, Fact::RoleChanged { to: RoleName::Leader, term: won, .. } if won == term),
+                ) && voters >= votes as usize
             }
             News::Deposed { node, by, term } => stepped_down(
                 node,
@@ -273,14 +339,14 @@ impl Witness {
             News::RetryCommitted { leader, ref op } => {
                 let mut own = self.entries.values().filter(|entry| op_of(entry).as_ref() == Some(op));
                 own.any(|entry| !self.is_committed(entry.id()))
-                    && self.confirms_news(&News::Committed { leader, op: op.clone() })
+                    && self.reports(event, &News::Committed { leader, op: op.clone() })
             }
             News::SnapshotInstalled { node } => {
                 fact(node, &|it| matches!(it, Fact::SnapshotInstalled { .. }))
             }
             News::Committed { leader, ref op } => {
                 let applies = |it: &Event| matches!(&it.kind, EventKind::Apply { entry, .. } if op_of(entry).as_ref() == Some(op));
-                on(leader, &applies) && fact(leader, &|it| matches!(it, Fact::Committed { .. }))
+                on(leader, &applies) && self.leaders.get(&event.term) == Some(&leader)
             }
         }
     }
@@ -295,32 +361,55 @@ fn kind(statement: &Statement) -> String {
 fn every_statement_is_reached_and_is_true_and_fits() {
     let mut verdicts = Verdicts::default();
     for seed in seeds() {
-        let (mut run, mut narrator, mut last) = (RandomRun::new(seed), Narrator::default(), None::<Line>);
+        let mut run = RandomRun::new(seed);
+        let mut narrator = Narrator::default();
+        let mut user = Rng::new(!seed);
+        let mut last = None;
+        let mut shown_since_ms = 0.0;
         for frame in 0..FRAMES {
+            if user.chance(0.003) {
+                run.session.update(ClusterMsg::Request {
+                    op: Op::Get { key: "city".into() },
+                    to: None,
+                    once: false,
+                });
+                run.witness.catch_up(&run.session);
+            }
             run.frame();
-            let line = narrator.update(&run.session, frame as f64 * FRAME_MS, false);
+            if user.chance(0.02) {
+                run.session.update(PlaybackMsg::Pause);
+            }
+            let now_ms = frame as f64 * FRAME_MS;
+            let line = narrator.update(&run.session, now_ms, false);
+            if last.replace(line.clone()).as_ref() != Some(&line) {
+                shown_since_ms = now_ms;
+            }
             for state in run.session.analysis().states() {
                 verdicts.judge(&run, "State", &state, run.witness.confirms_state(&state));
             }
-            if last.as_ref() == Some(&line) && matches!(line.statement, Statement::News(_)) {
-                continue;
-            }
-            let fits = || line.statement.sentence(run.session.world()).chars().count() <= LENGTH_MAX;
+            let sentence = line.statement.sentence(run.session.world());
+            let fits = sentence.chars().count() <= LENGTH_MAX;
             match &line.statement {
                 Statement::News(news) => {
-                    verdicts.judge(&run, "News", news, run.witness.confirms_news(news) && fits())
+                    let event = run.witness.event_of(news);
+                    verdicts.judge(&run, "News", news, event.is_some() && fits);
+                    let mut later = run.witness.events.iter().skip(event.unwrap_or_default() + 1);
+                    let is_over = later.any(|event| is_next_step(news, event));
+                    let is_being_read = run.session.player.is_playing()
+                        && now_ms - shown_since_ms < 1_000.0 + reading_ms(&sentence);
+                    verdicts.judge(&run, "Present", news, !is_over || is_being_read);
                 }
                 Statement::State(state) => {
-                    verdicts.judge(&run, "Shown", state, run.witness.confirms_state(state) && fits());
+                    verdicts.judge(&run, "Shown", state, run.witness.confirms_state(state) && fits);
                 }
             }
-            last = Some(line);
         }
     }
     let states = "Behind Candidate CandidateCutOff Copying Degraded Disconnected DisksLost FollowerCutOff \
                   LeaderCutOff LeaderPaused Leading NoLeader OldLeader PreCandidate Refused Rivals SplitVote \
-                  TooFewRunning TooSlow Unanswered";
-    let news = "ChangeAsked Committed Crashed Cut Deposed Dropped Healed MembersCommitted Partitioned \
+                  TooFewRunning TooSlow Unanswered \
+                  Answering OldEntries PreCandidateCutOff PreVoteRefused Reading TooFewVotes";
+    let news = "Read ChangeAsked Committed Crashed Cut Deposed Dropped Healed MembersCommitted Partitioned \
                 Paused Replaced Requested Resigned Restarted Resumed Retired SnapshotInstalled Transfer Wiped Won";
     verdicts.assert_true_and_reached(&[("Shown", states), ("State", "Joint Recovering"), ("News", news)]);
 }
@@ -442,7 +531,7 @@ fn a_screen_reader_hears_once_that_the_cluster_is_stuck() {
 #[test]
 fn a_long_key_with_spaces_is_quoted_and_shortened() {
     let (mut page, _) = Page::led(0.02);
-    let line = Line { statement: page.after(set("the leader of all", "a”b")) };
+    let line = Line { statement: page.after(set("the leader of all", "a”b")), event: None };
     assert!(page.text(&line).starts_with("You send “the leader o… = a\"b”."), "{}", page.text(&line));
 }
 

@@ -4,8 +4,8 @@ use mini_raft_course::faq::entries;
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_course::syllabus::Syllabus;
 
+use super::experiments::caption;
 use super::*;
-use crate::analysis::news::News;
 use crate::msg::{CourseMsg, NetworkUpdate, PageView, ShareMsg, Unit};
 use crate::panels::caption::narrator::Narrator;
 use crate::panels::caption::view::caption_view;
@@ -142,9 +142,9 @@ fn a_lower_latency_ends_the_elections_of_the_answer_about_timeouts() {
 fn a_link_is_not_called_healed_while_one_direction_is_cut() {
     let mut session = at_link("#faq=one-link&embed");
     session.update(ClusterMsg::Heal { from: 1, to: 2 });
-    assert!(matches!(session.analysis().latest_news(), Some(News::HealedOneWay { .. })));
+    assert!(caption(&session).ends_with("heals, in this direction only."));
     session.update(ClusterMsg::Heal { from: 2, to: 1 });
-    assert!(matches!(session.analysis().latest_news(), Some(News::Healed { link: Some(_) })));
+    assert!(caption(&session).ends_with("heals."));
 }
 
 #[test]

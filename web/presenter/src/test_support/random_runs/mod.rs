@@ -30,7 +30,7 @@ pub(crate) const FRAMES: usize = 1_200;
 pub(crate) const SCRIPT_FRAMES: usize = 100;
 /// The fields of `config` for the Raft of the paper, with many snapshots.
 pub(crate) const PAPER: &str = r#""pre_vote": false, "check_quorum": false, "snapshot_every": 4"#;
-const THESIS: &str = r#""pre_vote": true, "check_quorum": true"#;
+pub(crate) const THESIS: &str = r#""pre_vote": true, "check_quorum": true"#;
 
 /// A page on which a user does random things.
 pub(crate) struct RandomRun {

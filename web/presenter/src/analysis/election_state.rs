@@ -1,0 +1,113 @@
+//! How the latest election stands: whether somebody can still win it.
+
+use mini_raft_core::raft::{Body, Node, NodeId, RoleName, Switchable};
+use mini_raft_core::sim::{NetworkPayload, World};
+use mini_raft_sim::servers::{reaches, reaches_majority};
+
+use super::Analysis;
+use super::election::candidates;
+use super::poll::vote_of;
+use super::states::State;
+use super::votes::NoVote;
+
+type Server = Node<Switchable>;
+
+/// Returns the latest election among the servers that reach a majority, unless this leader has won it or a later one.
+///
+/// An open vote comes first, then an open pre-vote, and then one of them that has failed.
+pub(super) fn election_state(analysis: Analysis, leader: Option<&Server>) -> Option<State> {
+    let world = analysis.world;
+    let mut rivals = Vec::new();
+    let mut pre_votes = Vec::new();
+    for server in candidates(world).filter(|server| reaches_majority(world, server.id())) {
+        if server.role() == RoleName::PreCandidate {
+            pre_votes.push(pre_vote(analysis, server));
+        } else if leader.is_none_or(|leader| leader.current_term() < server.current_term()) {
+            rivals.push(server);
+        }
+    }
+    vote(analysis, rivals).into_iter().chain(pre_votes).min_by_key(has_failed)
+}
+
+fn has_failed(state: &State) -> bool {
+    !matches!(state, State::Candidate { .. } | State::Rivals { .. } | State::PreCandidate { .. })
+}
+
+fn pre_vote(analysis: Analysis, server: &Server) -> State {
+    let node = server.id();
+    let may_agree = |voter| reaches(analysis.world, node, voter) && !has_refused(voter, server);
+    if server.configuration().decides(0, |voter| has_granted(voter, server) || may_agree(voter)) {
+        return State::PreCandidate { node };
+    }
+    let mut refusals = analysis.votes(server).missing().into_keys().filter(|why| why.is_refusal());
+    let has_leader = analysis.world.leader().is_some_and(|leader| reaches_majority(analysis.world, leader));
+    State::PreVoteRefused { node, has_leader: has_leader && refusals.all(|why| why == NoVote::HasLeader) }
+}
+
+/// Returns the state of the vote in the latest term of these candidates.
+fn vote(analysis: Analysis, mut rivals: Vec<&Server>) -> Option<State> {
+    let term = rivals.iter().map(|node| node.current_term()).max()?;
+    rivals.retain(|node| node.current_term() == term);
+    if let [only] = rivals[..] {
+        return Some(candidacy(analysis, only));
+    }
+    let nodes = rivals.iter().map(|node| node.id()).collect();
+    let can_one_win = rivals.iter().any(|rival| has_votes_left(analysis.world, rival));
+    Some(if can_one_win { State::Rivals { nodes, term } } else { State::SplitVote { nodes, term } })
+}
+
+fn candidacy(analysis: Analysis, candidate: &Server) -> State {
+    let node = candidate.id();
+    if !candidate.configuration().decides(0, |voter| !has_refused(voter, candidate)) {
+        return State::Refused { node };
+    }
+    if !awaits_answer(analysis.world, candidate) && !has_votes_left(analysis.world, candidate) {
+        return State::TooFewVotes { node, term: candidate.current_term() };
+    }
+    let votes = analysis.votes(candidate);
+    State::Candidate {
+        node,
+        quorum: (!votes.is_joint).then_some(votes.quorum),
+        has_timed_out: analysis.has_timed_out(node),
+    }
+}
+
+/// Whether a majority has voted for this candidate, or has not voted in its term and may yet get its request.
+fn has_votes_left(world: &World, candidate: &Server) -> bool {
+    let term = candidate.current_term();
+    candidate.configuration().decides(0, |voter| {
+        let Some(machine) = world.machine(voter) else { return false };
+        let (its_term, vote) = vote_of(machine);
+        let is_free = its_term < term || (its_term == term && vote.is_none());
+        (is_free && may_get_request(world, candidate, voter))
+            || (its_term == term && vote == Some(candidate.id()))
+            || has_granted(voter, candidate)
+    })
+}
+
+/// A candidate asks each voter only once, when its new term is on its disk. A recording may lack messages.
+fn may_get_request(world: &World, candidate: &Server, voter: NodeId) -> bool {
+    let own = world.machine(candidate.id());
+    let is_unsent =
+        own.is_some_and(|machine| machine.disk().hard_state().current_term < candidate.current_term());
+    let is_in_flight = world.flights().any(|flight| {
+        let NetworkPayload::Peer(message) = &*flight.payload else { return false };
+        message.from == candidate.id() && message.to == voter && matches!(message.body, Body::RequestVote(_))
+    });
+    reaches(world, candidate.id(), voter) && (is_unsent || is_in_flight || world.record().is_some())
+}
+
+fn awaits_answer(world: &World, candidate: &Server) -> bool {
+    world.flights().any(|flight| {
+        let NetworkPayload::Peer(message) = &*flight.payload else { return false };
+        message.to == candidate.id() && matches!(message.body, Body::RequestVoteReply(_))
+    })
+}
+
+fn has_granted(voter: NodeId, candidate: &Server) -> bool {
+    candidate.votes_granted().any(|granted| granted == voter)
+}
+
+fn has_refused(voter: NodeId, candidate: &Server) -> bool {
+    candidate.votes_denied().any(|denied| denied == voter)
+}

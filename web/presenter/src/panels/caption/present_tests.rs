@@ -1,0 +1,127 @@
+//! The caption is about the present, also for a user who pauses.
+
+use mini_raft_core::kv::Op;
+use mini_raft_core::raft::{Fact, NodeId, RoleName};
+use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
+
+use super::truth_tests::Page;
+use crate::analysis::news::News;
+use crate::msg::{ClusterMsg, PageView, PlaybackMsg};
+use crate::session::PageSession;
+use crate::test_support::random_runs::{THESIS, playing, scenario, set};
+
+/// Whether this later event is the next step of the news. The random runs ask that of each event since the news.
+pub(super) fn is_next_step(news: &News, event: &Event) -> bool {
+    let is_at = |node: &NodeId| event.node == Some(*node);
+    match (news, &event.kind) {
+        (News::Violation, _) => false,
+        (_, EventKind::Fact(Fact::RoleChanged { to: RoleName::Candidate | RoleName::Leader, .. })) => true,
+        (News::Requested { op }, EventKind::Deliver { payload, .. }) => {
+            matches!(&**payload, NetworkPayload::Request { op: arrived, .. } if arrived == op)
+        }
+        (News::Crashed { node, .. }, EventKind::Restart { .. })
+        | (News::Restarted { node, .. }, EventKind::Commit { .. } | EventKind::Crash { .. })
+        | (News::Paused { node }, EventKind::Resume | EventKind::Crash { .. })
+        | (News::Won { node, .. }, EventKind::Crash { .. } | EventKind::Fact(Fact::RoleChanged { .. })) => {
+            is_at(node)
+        }
+        _ => false,
+    }
+}
+
+/// Returns Play and the laboratory as they open, once a leader has nothing to do.
+fn both_views() -> [(Page, u32); 2] {
+    [PageView::Play, PageView::Laboratory].map(|view| with_leader(PageSession::in_view(view, 0.02)))
+}
+
+fn with_leader(session: PageSession) -> (Page, u32) {
+    let mut page = Page::of(session);
+    page.read_until("heartbeats restart");
+    let leader = page.session.world().leader().expect("the caption says so");
+    (page, leader.0)
+}
+
+impl Page {
+    /// Plays until the caption has these words, and returns all that it has said on the way.
+    fn read_until(&mut self, words: &str) -> String {
+        let mut told = Vec::new();
+        for _ in 0..600 {
+            told.push(self.read());
+            told.dedup();
+            if told.last().is_some_and(|text| text.contains(words)) {
+                return told.join(" ");
+            }
+        }
+        panic!("no caption has {words:?}: {told:#?}");
+    }
+
+    fn read(&mut self) -> String {
+        let line = self.frame();
+        self.text(&line)
+    }
+}
+
+#[test]
+fn a_pause_keeps_each_step_of_a_write() {
+    let [(mut page, _), _] = both_views();
+    page.session.update(set("name", "Ada"));
+    for step in ["copies name", "commits name", "heartbeats"] {
+        page.read_until(step);
+        // The page updates the caption only at events, so time has passed since.
+        page.session.advance(1.0, || false);
+        page.session.update(PlaybackMsg::Pause);
+        assert!((0..100).all(|_| page.read().contains(step)), "{step}: {}", page.read());
+        page.session.update(PlaybackMsg::Play);
+    }
+}
+
+#[test]
+fn two_leaders_matter_more_than_a_broken_link() {
+    let (mut page, _) = Page::led(0.1);
+    page.session.update(ClusterMsg::TransferTo(4));
+    page.read_until("node-4 is the leader");
+    page.session.update(ClusterMsg::Partition(vec![3, 4]));
+    page.read_until("node-4 is cut off and still acts as the leader, but only");
+    assert!((0..200).all(|_| page.read().starts_with("node-4 is cut off")), "{}", page.read());
+}
+
+#[test]
+fn a_pre_candidate_is_said_to_be_refused() {
+    for nodes in [3, 5] {
+        let (mut page, leader) = with_leader(playing(&scenario(1, nodes, THESIS), 0.02));
+        page.session.update(ClusterMsg::CutBoth(leader, (leader + 1) % nodes));
+        page.read_until("was refused: the others still hear from a leader");
+    }
+}
+
+#[test]
+fn a_forced_split_vote_is_named() {
+    let faults: [fn(u32) -> ClusterMsg; 2] = [ClusterMsg::Isolate, ClusterMsg::Crash];
+    for fault in faults {
+        for (mut page, leader) in both_views() {
+            page.session.update(fault(leader));
+            page.session.update(ClusterMsg::SplitVote);
+            assert!(!page.read_until("split vote").contains("becomes the leader"));
+        }
+    }
+    // The fifth server runs, but its requests are lost.
+    let mut page = Page::of(PageSession::new(0.02));
+    page.session.update(ClusterMsg::SplitVote);
+    assert!(!page.read_until("split vote").contains("becomes the leader"));
+}
+
+#[test]
+fn a_read_is_told_with_its_majority_and_its_result() {
+    for (mut page, _) in both_views() {
+        page.session.update(set("name", "Ada"));
+        page.read_until("commits name");
+        page.read_until("heartbeats");
+        page.session.update(ClusterMsg::Request {
+            op: Op::Get { key: "name".into() },
+            to: None,
+            once: false,
+        });
+        let told = page.read_until("answers “Ada”");
+        assert!(told.contains("majority") && !told.contains("heartbeats"), "{told}");
+    }
+}
