@@ -239,7 +239,7 @@ fn Narrator() -> impl IntoView {
     let shared = use_shared();
     let narration = Memo::new(move |_| shared.screen.get().narration);
     view! {
-        <Show when=move || matches!(narration.get(), Narration::Caption | Narration::Story)><Caption/></Show>
+        <Show when=move || narration.get().is_caption()><Caption/></Show>
         <Show when=move || narration.get() == Narration::Move>
             <Show when=move || shared.has(Feature::Moves) fallback=MoveNote><MoveCaption/></Show>
         </Show>

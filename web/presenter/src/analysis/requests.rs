@@ -31,6 +31,8 @@ pub struct Request<'a> {
 pub struct UserRequest<'a> {
     /// The number of the event that began it. Unlike the number of a request, it is unique among all clients.
     pub number: u64,
+    /// The number of the event that ended it, or `number` while it is open.
+    pub last_event: u64,
     pub request: Request<'a>,
     /// How long it took, or has taken so far.
     pub took: Micros,
@@ -105,6 +107,7 @@ impl<'a> Analysis<'a> {
             let index = served_by.map(|(_, index)| index);
             return Some(UserRequest {
                 number,
+                last_event: end.seq,
                 request: self.ended_by(end)?,
                 took,
                 index,
@@ -118,6 +121,7 @@ impl<'a> Analysis<'a> {
         let waits = Request { op, server: None, progress: Progress::Waits, flaw: None };
         Some(UserRequest {
             number,
+            last_event: number,
             request: client.and_then(|client| self.request(client)).unwrap_or(waits),
             took: self.world.now() - began.at,
             index: None,

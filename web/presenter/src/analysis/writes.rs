@@ -1,8 +1,8 @@
 //! The visitor's writes whose fate the logs do not show: those that are gone, and those that a retry has brought back.
 
 use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{EntryId, Index};
-use mini_raft_core::sim::{Client, World};
+use mini_raft_core::raft::{EntryId, Fact, Index};
+use mini_raft_core::sim::{Client, EventKind, World};
 use mini_raft_sim::servers::log_of;
 
 use super::Analysis;
@@ -12,6 +12,29 @@ impl<'a> Analysis<'a> {
     /// Returns the writes that are neither committed nor in any log, and that no client will send again.
     pub(crate) fn lost_writes(self) -> Vec<&'a Op> {
         self.writes().filter(|write| is_lost(self.world, write)).map(|write| &write.op).collect()
+    }
+
+    /// Returns the lost writes that are the latest thing to tell the visitor: their last request, and those that a log
+    /// has removed since that request last moved on.
+    pub(crate) fn newly_lost_writes(self) -> Vec<&'a Op> {
+        let Some(latest) = self.user_requests().next() else { return Vec::new() };
+        let mut lost: Vec<&Write> = self.writes().filter(|write| is_lost(self.world, write)).collect();
+        let is_latest = |write: &Write| write.sent.event == latest.number;
+        // The timeout of a lost request adds nothing to its loss.
+        let since =
+            if lost.last().is_some_and(|write| is_latest(write)) { latest.number } else { latest.last_event };
+        lost.retain(|write| is_latest(write) || self.is_removed_after(write, since));
+        lost.into_iter().map(|write| &write.op).collect()
+    }
+
+    fn is_removed_after(self, write: &Write, seq: u64) -> bool {
+        let mut later = self.past.important.milestones().rev().take_while(|event| event.seq > seq);
+        later.any(|event| {
+            let EventKind::Fact(Fact::ConflictRemoved { ours, last, .. }) = event.kind else { return false };
+            write
+                .entries_before(event.seq)
+                .any(|entry| entry.term >= ours.term && (ours.index..=last).contains(&entry.index))
+        })
     }
 
     /// Returns the writes that a log has only because their client sent them again.

@@ -32,7 +32,7 @@ pub(crate) struct Write {
     pub(crate) client: ClientId,
     pub(crate) request: u64,
     pub(crate) op: Op,
-    sent: EventTime,
+    pub(crate) sent: EventTime,
     /// Each attempt that reaches a leader makes an entry.
     entries: Vec<(EventTime, EntryId)>,
 }

@@ -28,11 +28,6 @@ impl PageSession {
         }
     }
 
-    /// Whether only the caption tells the news, so that the visitor has one text to follow.
-    pub(crate) fn leaves_news_to_caption(&self) -> bool {
-        self.view() == PageView::Play && self.screen().is_free_run()
-    }
-
     /// Returns the simulated time that playback covers in this real time. `None` unless a simulation plays at its
     /// default speed.
     pub(crate) fn span_at_default_speed(&self, wall_ms: f64) -> Option<Micros> {

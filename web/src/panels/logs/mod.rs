@@ -18,7 +18,6 @@ use mini_raft_presenter::panels::logs::picture::{PictureOptions, log_picture};
 use mini_raft_presenter::panels::logs::stretches::{LogsVersion, stretches};
 use mini_raft_presenter::panels::logs::subject::are_logs_given;
 use mini_raft_presenter::panels::logs::view::LogView;
-use mini_raft_presenter::panels::stage::note::is_reported;
 use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 
@@ -75,11 +74,7 @@ fn Picture(
         let (node, index) = view.selected?;
         view.rows.get(node as usize)?.picture_at(index).map(|_| cell_id(node, index))
     };
-    let remark = Memo::new(move |_| {
-        let remark = view.read().remark.clone();
-        let scene = shared.scene.read();
-        if scene.yields_to_card || is_reported(&scene, &remark) { String::new() } else { remark }
-    });
+    let remark = Memo::new(move |_| view.read().remark.clone());
     let beside = Memo::new(move |_| view.read().beside.clone());
     let message = Memo::new(move |_| view.read().message);
     let nodes = move || view.read().rows.iter().map(|row| row.node).collect::<Vec<_>>();

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::graphics::text_width::text_width;
 use mini_raft_presenter::panels::checks::view::ChecksView;
-use mini_raft_presenter::panels::state_machines::status::form_status;
+use mini_raft_presenter::panels::state_machines::status::{FormStatus, form_status};
 use mini_raft_presenter::panels::state_machines::table::{DataTable, Room, applied_heading, data_table};
 use mini_raft_presenter::panels::state_machines::view::{RequestState, state_view};
 use mini_raft_presenter::t;
@@ -117,14 +117,13 @@ pub fn RequestForm() -> impl IntoView {
     let shared = use_shared();
     let view = use_run().view(Refresh::Text, state_view);
     let status = use_run().view(Refresh::Text, form_status);
-    let exceptions = Memo::new(move |_| status.read().exceptions.clone());
     // The verdict of the safety checks stands at the end of the answer's line, so the style sheet needs its width.
     let verdict_width = || format!("{:.1}em", text_width(ChecksView::default().verdict()));
     let answer = move || {
         view! {
             <p class="request-answer" style=("--verdict", verdict_width()) data-state=move || status.read().state.map(RequestState::name)>
-                <span class:for-screen-readers=move || status.read().is_told_elsewhere>{move || sentence(&status.read().result)} " "</span>
-                <span class="request-exceptions" aria-live="polite">{move || sentence(exceptions.get())}</span>
+                <span class:for-screen-readers=move || !status.read().shows_result>{move || sentence(&status.read().result)} " "</span>
+                <span class="request-exceptions" aria-live="polite"><Exceptions status/></span>
             </p>
         }
     };
@@ -137,8 +136,18 @@ pub fn RequestForm() -> impl IntoView {
             <Form view/>
             <Show when=move || shared.shows(Part::Laboratory) fallback=answer>
                 <InEnglish><Requests view=use_run().view(Refresh::Text, state_view).into()/></InEnglish>
-                <p aria-live="polite">{move || sentence(exceptions.get())}</p>
+                <p aria-live="polite"><Exceptions status/></p>
             </Show>
         </div>
+    }
+}
+
+#[component]
+fn Exceptions(status: Memo<FormStatus>) -> impl IntoView {
+    let limit = Memo::new(move |_| status.read().limit.clone());
+    let exceptions = Memo::new(move |_| status.read().exceptions.clone());
+    view! {
+        {move || sentence(limit.get())} " "
+        <span class:for-screen-readers=move || !status.read().shows_exceptions>{move || sentence(exceptions.get())}</span>
     }
 }

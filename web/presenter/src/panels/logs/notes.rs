@@ -56,11 +56,6 @@ impl LogNote {
         matches!(self.news, Some(LogNews::Voted { .. }))
     }
 
-    /// Whether its words explain how the log is drawn, and do not merely report an event.
-    pub(super) fn explains_mark(&self) -> bool {
-        !matches!(self.news, Some(LogNews::Installed(_) | LogNews::CommittedLate { .. }))
-    }
-
     /// Whether both notes report the same thing, at different servers.
     fn is_like(&self, other: &LogNote) -> bool {
         match (&self.news, &other.news) {
@@ -194,9 +189,9 @@ pub(super) fn remark(notes: &[LogNote], named: &[u32]) -> String {
     }
 }
 
-/// Returns the notes that say something, each with the number of its server.
+/// Returns the notes that say something, each with the number of its server. A lost disk has its mark on the stage.
 fn with_words(notes: &[LogNote]) -> impl Iterator<Item = (u32, &LogNote)> {
-    (0..).zip(notes).filter(|(_, note)| !note.words.is_empty())
+    (0..).zip(notes).filter(|(_, note)| !note.words.is_empty() && note.news != Some(LogNews::LostDisk))
 }
 
 /// Returns the words of a server's note, and names the other servers at which the same has happened.

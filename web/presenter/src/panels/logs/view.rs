@@ -20,7 +20,7 @@ use crate::cluster_view::log::{LogProgress, LogRow, log_rows};
 use crate::graphics::text_width::text_width;
 use crate::msg::Selection;
 use crate::panels::by_hand::view::adapt_logs;
-use crate::session::PageSession;
+use crate::session::{Narration, PageSession};
 
 /// The logs, side by side.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -49,7 +49,7 @@ pub struct LogView {
     pub has_bands: bool,
     /// The nodes whose rows have a frame: candidates, or those in which two majorities meet.
     pub framed: Vec<u32>,
-    /// In Play and Learn, the sentence below the logs.
+    /// In lessons, lectures and counterexamples, the sentence below the logs.
     pub remark: String,
     /// The nodes whose logs are slimmer, because the card of a lesson is about others.
     pub receding: Vec<u32>,
@@ -63,6 +63,15 @@ pub struct LogView {
     pub widest_name: String,
     /// In a message log, at the moment of a finding: the index that it is about.
     pub at_issue: Option<u64>,
+}
+
+impl LogView {
+    /// Whether the legend must explain ≠. At a compared entry, a remark may do that instead.
+    pub fn has_unequal_sign(&self) -> bool {
+        let is_at_entry =
+            self.notes.iter().flat_map(|note| &note.below).any(|other| other.agrees == Some(false));
+        self.fit.columns.iter().any(|column| column.differs) || (is_at_entry && self.remark.is_empty())
+    }
 }
 
 /// Builds the logs of a run or a message log, with the entries of the last `count` indexes.
@@ -113,9 +122,6 @@ pub(super) fn labelled_log_view(session: &PageSession, count: u64, label: fn(&Pa
         if session.has_open_question() && note.is_spoiler {
             *note = LogNote::default();
         }
-        if session.leaves_news_to_caption() && !note.explains_mark() {
-            note.words.clear();
-        }
         // Removed entries may reach beyond the longest log.
         for compared in &note.below {
             view.built.1 = view.built.1.max(*compared.indexes.end());
@@ -125,7 +131,9 @@ pub(super) fn labelled_log_view(session: &PageSession, count: u64, label: fn(&Pa
     mark_skipped(&mut view.notes, &view.rows, session.world());
 
     let named = session.course.highlight(session.run()).nodes;
-    view.remark = remark(&view.notes, &named);
+    if matches!(session.screen().narration, Narration::Notes | Narration::Move) {
+        view.remark = remark(&view.notes, &named);
+    }
     view.receding = receding(&view, session, &named);
     mark_reason(&mut view, session);
     view

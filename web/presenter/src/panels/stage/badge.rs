@@ -159,7 +159,7 @@ fn what_if_tags(what_if: &WhatIfView, node: u32) -> Vec<Tag> {
     tags
 }
 
-/// Returns how much of its log the selected server has committed. A crashed one has lost its commit index.
+/// Returns the commit index of the selected server. A crashed one has lost it.
 fn commit_words(view: &NodeView) -> Option<String> {
     if view.names.are_from_message_log() {
         // In a message log, only the messages of a leader show its commit index.
@@ -171,11 +171,7 @@ fn commit_words(view: &NodeView) -> Option<String> {
     match view.state {
         NodeState::Down => Some(tr!("{entries} on disk", entries = short_index(view.last_index))),
         NodeState::Unheard => None,
-        _ => {
-            let committed = short_index(view.commit_index);
-            let entries = short_index(view.last_index);
-            Some(tr!("{committed} of {entries} committed"))
-        }
+        _ => Some(tr!("commit index {index}", index = short_index(view.commit_index))),
     }
 }
 

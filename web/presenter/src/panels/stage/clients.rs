@@ -10,7 +10,7 @@ use super::figure::Tone;
 use super::note::{Rank, Report};
 use super::scene::{Moment, SUBJECT_WIDTH};
 use crate::analysis::distance::waited;
-use crate::analysis::requests::{Flaw, Progress, Request, SCRIPTED_CLIENT, is_left_over};
+use crate::analysis::requests::{Flaw, Progress, Request, is_left_over};
 use crate::analysis::visitor::{own_clients, people, person_position};
 use crate::graphics::text_width::{fitted, text_width};
 use crate::msg::{YOU, is_you};
@@ -72,6 +72,11 @@ pub(crate) fn fits_visitor_corner(session: &PageSession, request: &Request) -> b
         Progress::Ended(Err(ClientError::Unknown)) => return false,
         _ => {}
     }
+    has_visitor_corner(session)
+}
+
+/// Whether the stage tells what has become of the visitor's requests.
+pub(crate) fn has_visitor_corner(session: &PageSession) -> bool {
     let position = person_position(session.world(), &ClientId::new(YOU));
     // In a broken run, the corner may show an earlier answer.
     !session.analysis().is_broken()
@@ -85,14 +90,39 @@ fn visitor_view<'a>(moment: &Moment<'a>, position: u32, latest: &'a Client) -> C
         analysis.is_broken() && analysis.request(client).is_some_and(|request| request.flaw.is_some())
     });
     let mut view = client_view(moment, position, wronged.unwrap_or(latest));
+    if !moment.screen.is_free_run() || view.is_wrong {
+        return view;
+    }
     // The form does not repeat the result, so it stays here.
-    if moment.screen.is_free_run()
-        && view.lines.is_empty()
+    if view.lines.is_empty()
         && let Some(last) = analysis.user_requests().next()
     {
         view.lines = lines(moment, latest, &last.request);
     }
+    show_lost_writes(moment, &mut view);
     view
+}
+
+/// A write that has just been lost takes the visitor's corner. Older losses are counted below the latest request.
+fn show_lost_writes(moment: &Moment, view: &mut ClientView) {
+    let count = moment.analysis.lost_writes().len();
+    if count == 0 {
+        return;
+    }
+    let newly_lost = moment.analysis.newly_lost_writes();
+    if let Some((last, others)) = newly_lost.split_last() {
+        view.server = None;
+        view.lines = vec![
+            (fitted(&op_words(last), SUBJECT_WIDTH), Tone::Notable),
+            (tr!("not committed ✕"), Tone::Bad),
+        ];
+        if !others.is_empty() {
+            view.lines.push((tr!("and {count} more", count = others.len()), Tone::Quiet));
+        }
+    } else if (1..LINES_MAX).contains(&view.lines.len()) {
+        // Translators: a short line after the user’s latest request. It counts their writes that are gone.
+        view.lines.push((tr!("{count} earlier: not committed"), Tone::Quiet));
+    }
 }
 
 /// Returns the client at this position among the clients, with its request. Words that do not fit beside it become a
@@ -118,20 +148,10 @@ fn client_view<'a>(moment: &Moment<'a>, position: u32, client: &'a Client) -> Cl
         }
     }
     if !has_room || view.lines.len() > LINES_MAX {
-        view.report = Some(Report::new(report_rank(moment, client, &view), view.sentence()));
+        let rank = if view.is_wrong { Rank::Wrong } else { moment.rank(&view.name, Rank::Client) };
+        view.report = Some(Report::new(rank, view.sentence()));
     }
     view
-}
-
-/// Returns how important a client's report is for the note below the logs.
-fn report_rank(moment: &Moment, client: &Client, view: &ClientView) -> Rank {
-    if view.is_wrong {
-        return Rank::Wrong;
-    }
-    // The form already reports the visitor's requests, and automatic requests would compete with the caption.
-    let is_routine = is_you(client.id()) || view.name == SCRIPTED_CLIENT || client.setup().is_some();
-    let usual = if moment.yields_to_caption && is_routine { Rank::Aside } else { Rank::Client };
-    moment.rank(&view.name, usual)
 }
 
 /// Returns the lines beside a client: its request, the status of that, and any details.

@@ -3,6 +3,7 @@
 use super::scene::Scene;
 use super::servers::Face;
 use crate::graphics::text_width::text_width;
+use crate::session::Narration;
 use crate::tr;
 
 const REPORTS_MAX: usize = 2;
@@ -46,8 +47,9 @@ impl Report {
 /// Their first sentences get room first, and details fill the rest.
 pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
     let mut reports = reports(scene);
-    if scene.yields_to_caption {
-        reports.retain(|report| report.rank >= Rank::Named || report.rank == Rank::Client);
+    // A caption leaves only a selection, a violation and the picture of a reason to explain.
+    if scene.narration.is_caption() {
+        reports.retain(|report| report.rank >= Rank::Named);
     }
     // Beside a wrong answer, the named server shows its cause.
     let least = reports.first().map_or(Rank::Group, |first| first.rank.clamp(Rank::Group, Rank::Named));
@@ -78,12 +80,6 @@ pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
     reports
 }
 
-/// Whether the note has this sentence. The remark below the logs, which stands just above it, then leaves it out.
-pub fn is_reported(scene: &Scene, sentence: &str) -> bool {
-    !sentence.is_empty()
-        && note(scene, f64::INFINITY).iter().flat_map(|report| &report.sentences).any(|own| own == sentence)
-}
-
 /// Returns all reports, the most important first.
 pub fn reports(scene: &Scene) -> Vec<Report> {
     let mut all: Vec<Report> = scene.faces.iter().filter_map(|face| server_report(scene, face)).collect();
@@ -99,7 +95,7 @@ pub fn reports(scene: &Scene) -> Vec<Report> {
         }
     }
     all.extend(shared);
-    if !scene.yields_to_card {
+    if scene.narration != Narration::Card {
         all.extend(scene.groups.iter().filter_map(|group| group.report()));
     }
     if let Some((first, details)) = scene.reason_sentences.split_first() {
@@ -123,7 +119,7 @@ pub fn reports(scene: &Scene) -> Vec<Report> {
 /// Beside a card, the note only explains the marks of a server: a red ring, or the badge of the card's subject.
 fn server_report(scene: &Scene, face: &Face) -> Option<Report> {
     let report = face.report.as_ref()?;
-    if !scene.yields_to_card || report.rank == Rank::Wrong {
+    if scene.narration != Narration::Card || report.rank == Rank::Wrong {
         return Some(report.clone());
     }
     if report.rank != Rank::Named || face.explanation.is_empty() {

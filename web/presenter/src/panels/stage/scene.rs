@@ -34,11 +34,8 @@ pub(super) const SUBJECT_WIDTH: f64 = 13.0;
 pub struct Scene {
     /// The places of the servers and the clients.
     pub geometry: Geometry,
-    /// Whether a card tells or asks what happens now. The words below the logs must then neither repeat nor answer it.
-    pub yields_to_card: bool,
-    /// Whether only the caption tells the news. The note is then about a selected server, a violation, a picture,
-    /// or a client whose words do not fit the stage.
-    pub yields_to_caption: bool,
+    /// Who tells what happens. That decides what is left for the note.
+    pub(super) narration: Narration,
     /// The face of each server. Empty for a message log, which proves neither values nor what a server has counted.
     pub faces: Vec<Face>,
     pub clients: Vec<ClientView>,
@@ -66,8 +63,6 @@ pub(super) struct Moment<'a> {
     pub(super) topic: Option<Reason>,
     /// Whether the run is Play's scenario.
     pub(super) is_play_scenario: bool,
-    /// See [`Scene::yields_to_caption`].
-    pub(super) yields_to_caption: bool,
     /// The names of the servers and clients at which the user or a lesson points.
     subject: Option<Vec<String>>,
     /// Whether the card of a lesson describes this moment.
@@ -86,8 +81,7 @@ pub(crate) fn scene_on(session: &PageSession, screen: Screen) -> Scene {
     let stage = &session.player.stage;
     let mut scene = Scene {
         geometry: stage.geometry.clone(),
-        yields_to_card: screen.narration == Narration::Card,
-        yields_to_caption: moment.yields_to_caption,
+        narration: screen.narration,
         faces: Vec::new(),
         clients: if screen.parts.has(Part::Clients) { clients(&moment) } else { Vec::new() },
         groups: groups(&moment),
@@ -185,7 +179,6 @@ impl<'a> Moment<'a> {
             reason: shown_reason(session),
             topic: lesson_topic(session),
             is_play_scenario: session.shows_play_scenario(),
-            yields_to_caption: session.leaves_news_to_caption(),
             subject: match session.selection.current() {
                 Selection::Node(node) => Some(vec![NodeId(node).to_string()]),
                 _ => session.course.subject(session.run()),

@@ -1,6 +1,6 @@
 //! What the stage says of a server: its value, its badge, and its part of the note.
 
-use mini_raft_core::raft::{Node, NodeId, RoleName, Switchable};
+use mini_raft_core::raft::{EntryId, Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::parts::Part;
 use mini_raft_course::reason::Reason;
@@ -322,6 +322,11 @@ fn role_sentences(
         all.push(sentence);
     } else if let Some(LogNews::Skipped(last)) = news {
         all.push(tr!("{server} skips a late snapshot: it already has entries 1 to {last}."));
+    } else if let Some(entry) = unknown_commit(moment, node) {
+        all.push(tr!(
+            "{server} does not know yet that {entry} is committed.",
+            entry = entry_name(moment, entry)
+        ));
     }
     // A majority is in a later term, and refuses whatever this leader adds from now on.
     if is_deposed && !may_commit && moment.explains(Part::Roles) && world.setup().without.is_empty() {
@@ -329,6 +334,19 @@ fn role_sentences(
         all.insert(after_first, tr!("{server} has lost its majority, and commits nothing new."));
     }
     all
+}
+
+/// Returns the last committed entry in a selected follower's log, if the follower has not heard of that commit. Lessons
+/// bring this up in their own time.
+fn unknown_commit(moment: &Moment, node: &Node<Switchable>) -> Option<EntryId> {
+    let is_selected = moment.screen.narration.is_caption() && moment.is_about(&node.id().to_string());
+    if !is_selected || node.role() != RoleName::Follower {
+        return None;
+    }
+    let world = moment.analysis.world;
+    let entry = node.log().get(world.committed().index.min(node.log().last().index))?;
+    let is_committed = world.committed_term_at(entry.index) == Some(entry.term);
+    (is_committed && entry.index > node.commit_index()).then(|| entry.id())
 }
 
 fn violation_sentence(moment: &Moment, server: NodeId, violation: PartInViolation) -> String {

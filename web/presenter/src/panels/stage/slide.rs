@@ -15,7 +15,7 @@ use crate::graphics::text_width::{fitted, text_width, wrapped};
 use crate::panels::logs::role::{role_word, without_vote};
 use crate::panels::logs::side_column::SideColumn;
 use crate::panels::logs::view::{LogView, log_view, logs_of};
-use crate::session::PageSession;
+use crate::session::{Narration, PageSession};
 use crate::stage_layout::geometry::TEXT_SIZE;
 use crate::t;
 use crate::text::server::short_term;
@@ -95,7 +95,7 @@ pub fn slide_logs(session: &PageSession, scene: &Scene, safe: &[u64]) -> SlideLo
         table.add_side_column(&column);
     }
     // A saved picture has no card beside it.
-    table.finish(&reports(&Scene { yields_to_card: false, ..scene.clone() }))
+    table.finish(&reports(&Scene { narration: Narration::Notes, ..scene.clone() }))
 }
 
 /// A table with a row for each log, which is drawn column by column from the left.

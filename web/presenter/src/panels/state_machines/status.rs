@@ -2,8 +2,8 @@
 
 use super::view::{RequestState, request_view};
 use crate::analysis::visitor::is_at_limit;
-use crate::panels::stage::clients::fits_visitor_corner;
-use crate::session::PageSession;
+use crate::panels::stage::clients::{fits_visitor_corner, has_visitor_corner};
+use crate::session::{Narration, PageSession};
 use crate::text::labels::full_stop;
 use crate::text::{request, sentences};
 
@@ -14,34 +14,41 @@ pub struct FormStatus {
     pub state: Option<RequestState>,
     /// That request and its result, as a sentence.
     pub result: String,
-    /// Whether the stage or `exceptions` has the result, so that only screen readers get it here.
-    pub is_told_elsewhere: bool,
-    /// That no further request is possible, and which writes were lost or sent again. Usually empty.
+    /// Whether the line shows `result`. Otherwise only screen readers get it here.
+    pub shows_result: bool,
+    /// That no further request is possible. Usually empty.
+    pub limit: String,
+    /// Which writes were lost or sent again. Usually empty.
     pub exceptions: String,
+    /// Whether the line shows `exceptions`, because the stage has no room at "you".
+    pub shows_exceptions: bool,
 }
 
 /// Returns the line for the present moment.
 pub fn form_status(session: &PageSession) -> FormStatus {
-    let Some(latest) = session.analysis().user_requests().next() else { return FormStatus::default() };
+    let analysis = session.analysis();
+    let screen = session.screen();
+    let Some(latest) = analysis.user_requests().next() else { return FormStatus::default() };
     let view = request_view(latest);
-    // Its client only knows that it "may or may not have been done", which would contradict the list of lost writes.
-    let is_listed_as_lost = || {
-        view.state == RequestState::Failed
-            && session.analysis().lost_writes().last() == Some(&latest.request.op)
-    };
-    FormStatus {
+    let mut status = FormStatus {
         state: Some(view.state),
         result: view.in_plain_words(),
-        is_told_elsewhere: session.screen().is_free_run()
-            && (fits_visitor_corner(session, &latest.request) || is_listed_as_lost()),
-        exceptions: if session.screen().is_free_run() { exceptions(session) } else { String::new() },
+        shows_result: screen.narration != Narration::Story,
+        ..FormStatus::default()
+    };
+    if !screen.is_free_run() {
+        return status;
     }
-}
 
-fn exceptions(session: &PageSession) -> String {
-    let limit = is_at_limit(session.world()).then(|| full_stop(&request::too_many_open()));
-    let analysis = session.analysis();
-    let lost = request::lost(&analysis.lost_writes());
-    let resent = request::resent(&analysis.resent_writes());
-    sentences([limit, lost, resent].into_iter().flatten())
+    let lost = analysis.lost_writes();
+    // Its client only knows that it "may or may not have been done", which would contradict "not committed".
+    let is_lost = view.state == RequestState::Failed && lost.last() == Some(&latest.request.op);
+    status.shows_result = !is_lost && !fits_visitor_corner(session, &latest.request);
+    status.exceptions =
+        sentences([request::lost(&lost), request::resent(&analysis.resent_writes())].into_iter().flatten());
+    status.shows_exceptions = !has_visitor_corner(session);
+    if is_at_limit(session.world()) {
+        status.limit = full_stop(&request::too_many_open());
+    }
+    status
 }

@@ -55,6 +55,13 @@ pub enum Narration {
     Line,
 }
 
+impl Narration {
+    /// Whether the caption below the stage has the words.
+    pub fn is_caption(self) -> bool {
+        matches!(self, Narration::Caption | Narration::Story)
+    }
+}
+
 /// A region or a control that no lesson introduces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {

@@ -1,13 +1,16 @@
-//! In Play, only the caption tells the news. It can be read, and it agrees with the picture.
+//! In a free run, only the caption tells the news. It can be read, and it agrees with the picture.
 
 use super::experiments::{act, caption, note_text};
 use super::first_minute::after;
 use super::visitor::{leader, run_for};
 use super::*;
 use crate::analysis::difference::difference;
+use crate::msg::PageView;
 use crate::panels::caption::narrator::Narrator;
 use crate::panels::caption::view::caption_view;
+use crate::panels::logs::view::log_view;
 use crate::panels::stage::scene::scene;
+use crate::panels::state_machines::status::form_status;
 use crate::test_support::random_runs::set;
 
 #[test]
@@ -107,4 +110,49 @@ fn a_snapshot_has_a_caption() {
     let mut session = after(20.0);
     act(&mut session, ClusterMsg::TakeSnapshot(2));
     assert!(caption(&session).starts_with("node-2 takes a snapshot"));
+}
+
+#[test]
+fn only_the_caption_tells_of_a_repair_and_the_lost_write_stands_at_you() {
+    for view in [PageView::Play, PageView::Laboratory] {
+        let mut session = after(12.0);
+        session.update(Msg::SwitchView(view));
+        let old = leader(&session);
+        for action in [ClusterMsg::Isolate(old), set("name", "Emil"), set("name", "Ada"), ClusterMsg::HealAll]
+        {
+            let is_split = matches!(action, ClusterMsg::Isolate(_));
+            act(&mut session, action);
+            for _ in 0..if is_split { 1 } else { 100 } {
+                run_for(&mut session, 20);
+                assert_eq!(note_text(&mut session) + &log_view(&session, 40).remark, "");
+            }
+        }
+        let corner = |session: &PageSession| {
+            scene(session).clients.iter().find(|client| client.name == "you").expect("it has sent").sentence()
+        };
+        assert_eq!(corner(&session), "you: “name = Emil”; not committed ✕.");
+        let status = form_status(&session);
+        assert!(status.exceptions.contains("name = Emil") && !status.shows_exceptions);
+        act(&mut session, set("name", "Ida"));
+        run_for(&mut session, 1_000);
+        assert_eq!(corner(&session), "you: “name = Ida”; done ✓; 1 earlier: not committed.");
+    }
+}
+
+#[test]
+fn a_selected_follower_says_that_it_does_not_know_of_a_commit_yet() {
+    let mut session = at_link("#s=default&t=320000");
+    let committed = session.world().committed();
+    act(&mut session, set("city", "Oslo"));
+    while session.world().committed() == committed {
+        session.update(PlaybackMsg::StepForward);
+    }
+    let follower = (leader(&session) + 1) % 5;
+    session.update(SelectionMsg::Select(Selection::Node(follower)));
+    assert_eq!(
+        note_text(&mut session),
+        format!("node-{follower} does not know yet that “city = Oslo” is committed.")
+    );
+    run_for(&mut session, 200);
+    assert_eq!(note_text(&mut session), "");
 }

@@ -54,7 +54,7 @@ fn eight_writes_without_a_majority_keep_their_order_and_a_ninth_is_refused() {
             watch(&mut session, seconds_apart);
         }
         assert_eq!(people(&session), [format!("you: “n = 8”; waits for node-{leader}; 7 more are waiting.")]);
-        assert!(form_status(&session).exceptions.starts_with("8 requests are open"));
+        assert!(form_status(&session).limit.starts_with("8 requests are open"));
         session.update(set("n", "9"));
         assert!(session.refusal().is_some_and(|why| why.starts_with("8 requests are open")));
 
@@ -95,7 +95,8 @@ fn in_the_laboratory_three_writes_to_an_isolated_leader_make_three_entries_and_e
     run_for(&mut session, 30_000);
     for session in [&reloaded(&mut session), &session] {
         assert_eq!(form_status(session).exceptions, "Not committed, and in no log: n = 1, n = 2 and n = 3.");
-        assert!(form_status(session).is_told_elsewhere, "the result of n = 3 stands once");
+        assert_eq!(people(session), ["you: “n = 3”; not committed ✕; and 2 more."]);
+        assert!(!form_status(session).shows_result, "the result of n = 3 stands once");
     }
     session.update(PlaybackMsg::Seek { at_us: before_healing });
     assert_eq!(form_status(&session).exceptions, "");
@@ -180,10 +181,10 @@ fn each_of_twenty_writes_is_committed_in_order_or_named_as_lost() {
 fn the_form_shows_a_result_only_if_the_corner_cannot() {
     let mut session = after(12.0);
     let read = ClusterMsg::Request { op: Op::Get { key: "city".into() }, to: None, once: false };
-    for (request, is_told_elsewhere) in [(set("city", "Santiago de Compostela"), true), (read, false)] {
+    for (request, shows_result) in [(set("city", "Santiago de Compostela"), false), (read, true)] {
         act(&mut session, request);
         run_for(&mut session, 1_000);
         session.arrange(0.0, &|| Movement::Jump);
-        assert_eq!(form_status(&session).is_told_elsewhere, is_told_elsewhere);
+        assert_eq!(form_status(&session).shows_result, shows_result);
     }
 }
