@@ -38,10 +38,18 @@ pageTest("With scripts, the front page links to the list before anybody clicks",
   await page.locator(`a[href="${url}questions/index.html"]`).waitFor({ state: "attached" });
 });
 
-pageTest("An answer stands on its page once, its run plays by itself, and its lesson is a click away", { open: false }, async ({ page, url }) => {
+pageTest("An answer stands on its page once, its story waits for Next, and its lesson is a click away", { open: false }, async ({ page, url }) => {
   await page.goto(`${url}questions/split-brain.html`);
   const { story, caption } = SPLIT_BRAIN.run;
-  for (const words of [story.at(-1).say, caption]) await runOf(page).locator(".caption").getByText(words).first().waitFor();
+  const captions = [...story.map(({ say }) => say), caption];
+  for (const [position, words] of captions.entries()) {
+    if (position > 0) await runOf(page).getByRole("button", { name: "Next", exact: true }).click();
+    await runOf(page).locator(".caption").getByText(words).first().waitFor();
+    await runOf(page).locator(".story").getByText(`${position + 1} of ${captions.length}`).waitFor();
+    await runOf(page).locator("[data-playing=false]").waitFor({ state: "attached" });
+  }
+  await runOf(page).getByRole("button", { name: "Back", exact: true }).click();
+  await runOf(page).locator(".caption").getByText(captions.at(-2)).first().waitFor();
   assert.equal(await page.getByText(SPLIT_BRAIN.ask).count(), 1);
   assert.equal(await runOf(page).getByRole("heading", { name: SPLIT_BRAIN.ask }).count(), 0);
   await runOf(page).getByRole("button", { name: "Show it again" }).click();

@@ -20,7 +20,7 @@ use crate::panels::connecting::Connecting;
 use crate::panels::counterexample::Counterexample;
 use crate::panels::course::{Course, CourseStart, LearnButton};
 use crate::panels::drawers::{DrawerButtons, OpenDrawer};
-use crate::panels::faq::{Faq, TakeOverButton};
+use crate::panels::faq::{Faq, StoryButtons, TakeOverButton};
 use crate::panels::handout::Handout;
 use crate::panels::help::Help;
 use crate::panels::intro::{Intro, use_description};
@@ -173,6 +173,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
                 <Show when=move || shared.has(Feature::TeachByHand)><ByHandButton/></Show>
                 <Show when=move || shared.has(Feature::FullPageLink)><FullPage/></Show>
                 <Show when=move || shared.has(Feature::LearnButton)><LearnButton/></Show>
+                <Show when=move || shared.screen.get().narration == Narration::Story><StoryButtons/></Show>
                 <Show when=move || shared.faq_entry.read().is_some()><TakeOverButton/></Show>
             </section>
             <MoreBelow/>

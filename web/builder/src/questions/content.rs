@@ -108,7 +108,7 @@ fn sources(page: &Page, citations: &[Citation]) -> String {
 fn run_frame(page: &Page) -> String {
     let id = page.id;
     let tag = &page.language.tag;
-    let source = format!("{}#faq={id}&amp;embed=stage,logs&amp;play&amp;lang={tag}", page.front_page());
+    let source = format!("{}#faq={id}&amp;embed=stage,logs&amp;lang={tag}", page.front_page());
     let title = page.plain_words(phrase!("A simulated cluster that shows the answer"));
     let advice = page.words(phrase!("Allow scripts to watch a simulated cluster that shows the answer."));
     format!(

@@ -10,7 +10,7 @@ use super::open::go_to_linked_moment;
 use super::speed::{SPEED_DEFAULT, speed_between};
 use super::{PageSession, Tone};
 use crate::links::fragment::Fragment;
-use crate::msg::{PageView, PlaybackMsg};
+use crate::msg::{Embedding, PageView, PlaybackMsg};
 
 /// An answer also waits at its captions, so between them it plays faster than a scenario does.
 const SPEED_FACTOR: f64 = 1.5;
@@ -86,16 +86,17 @@ impl PageSession {
         self.player.set_playing(true);
     }
 
-    /// If the run of an answer has just begun to play, jumps to its key moment and pauses there.
+    /// If the run of an answer has just opened at its first caption, jumps to its key moment and pauses there.
     pub(super) fn skip_faq_story(&mut self) {
         let Some(entry) = self.faq_entry() else { return };
         let (from, key_moment) = entry.span();
-        if self.player.is_playing() && self.run().now() == from && self.run().is_original() {
+        let is_about_to_play = self.story.has_default_start || self.player.is_playing();
+        if is_about_to_play && self.run().now() == from && self.run().is_original() {
             self.update(PlaybackMsg::RunTo { at_us: key_moment.0 });
         }
     }
 
-    /// Plays the run of the question with this id. Without an id, it opens the list.
+    /// Opens the run of the question with this id. Without an id, it opens the list.
     pub(super) fn open_faq(&mut self, id: &str, link: &Fragment<'_>) -> Result<(), String> {
         if id.is_empty() {
             self.outbox.opens_faq = true;
@@ -109,11 +110,13 @@ impl PageSession {
         if from < key_moment {
             player.playback.set_speed(SPEED_FACTOR * speed_between([key_moment - from].into_iter()));
         }
-        // An embedded page waits for its reader, so it shows the key moment at once.
-        let plays = link.plays || (from < key_moment && link.panels.is_none() && link.moment.is_none());
-        let default_moment = if plays { from } else { key_moment };
+        // The text around a stranger's frame may refer to the key moment, so that frame opens there.
+        let begins_story = link.plays || link.panels.is_none() || self.embedding == Embedding::AnswerPage;
+        let default_moment = if begins_story { from } else { key_moment };
         let moment = Some(link.moment.unwrap_or(default_moment));
-        go_to_linked_moment(&Fragment { moment, plays, ..Fragment::default() }, player);
+        go_to_linked_moment(&Fragment { moment, plays: link.plays, ..Fragment::default() }, player);
+        self.propagate();
+        self.story.has_default_start = link.moment.is_none();
         Ok(())
     }
 

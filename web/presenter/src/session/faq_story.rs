@@ -1,19 +1,77 @@
 //! The captions with which the run of a common question tells its own story.
 //!
-//! The run stands still at the moment of each caption until that can be read, and then plays on by itself. It pauses
-//! only at the last one, which belongs to the key moment.
+//! The story waits at its first caption. *Next* plays to the following one, and *Back* returns. With the play button or
+//! `&play`, it goes on by itself, and stands still at each caption until that can be read. The last caption belongs to
+//! the key moment.
 
 use mini_raft_core::time::Micros;
 use mini_raft_course::faq::{Demonstration, StoryCaption};
 
 use super::PageSession;
 use crate::i18n::translation_in;
+use crate::msg::{Direction, PlaybackMsg};
 use crate::text::reading_time::reading_ms;
 
 /// The time to look from a caption to the stage, in real milliseconds.
 const LOOK_MS: f64 = 700.0;
 
+/// How the story is being played.
+#[derive(Default)]
+pub(super) struct Story {
+    /// The real time for which the run has stood at its present caption.
+    pub(super) waited_ms: f64,
+    /// Whether it has opened at its first caption because its link names no moment.
+    pub(super) has_default_start: bool,
+    pauses_at_caption: bool,
+}
+
+/// Where a story stands.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct StoryPosition {
+    /// The number of the present caption, from 1.
+    pub number: usize,
+    pub count: usize,
+}
+
 impl PageSession {
+    /// `None` unless the story narrates.
+    pub fn story_position(&self) -> Option<StoryPosition> {
+        let moments = self.story_moments();
+        let number = moments.partition_point(|at| *at <= self.run().now());
+        (number > 0).then_some(StoryPosition { number, count: moments.len() })
+    }
+
+    /// Goes to the next or the previous caption. A second *Next* skips the rest of the way.
+    pub(super) fn step_story(&mut self, direction: Direction) {
+        let now = self.run().now();
+        let target = match direction {
+            Direction::Next => self.next_story_moment(),
+            Direction::Previous => self.story_moments().into_iter().rfind(|at| *at < now),
+        };
+        let Some(target) = target else { return };
+        if direction == Direction::Next && !self.player.is_playing() {
+            self.story.pauses_at_caption = true;
+            self.player.set_playing(true);
+        } else {
+            self.player.update(PlaybackMsg::RunTo { at_us: target.0 });
+        }
+    }
+
+    /// Lets the story go on by itself, and at once: the user has had time for its present caption.
+    pub(super) fn release_story(&mut self) {
+        self.story.pauses_at_caption = false;
+        self.story.waited_ms = f64::INFINITY;
+    }
+
+    /// Pauses at the caption that the run has just reached, if *Next* has led there or it is the last.
+    pub(super) fn on_story_moment(&mut self) {
+        // The caption must appear even if no event has happened at its moment.
+        self.player.revision += 1;
+        if self.story.pauses_at_caption || self.next_story_moment().is_none() {
+            self.player.set_playing(false);
+        }
+    }
+
     /// The answer's own caption. `None` after the key moment, and once the user has changed the run.
     pub fn faq_caption(&self) -> Option<&'static str> {
         let run = self.narrated_run()?;
@@ -28,7 +86,7 @@ impl PageSession {
 
     /// Returns the moment of the story's next caption, which a frame must not skip.
     pub(super) fn next_story_moment(&self) -> Option<Micros> {
-        self.narrated_run()?.story.iter().map(StoryCaption::at).find(|at| *at > self.run().now())
+        self.story_moments().into_iter().find(|at| *at > self.run().now())
     }
 
     /// Spends this real time on a caption that has just appeared. Returns false if there is none, or it has been read.
@@ -36,12 +94,15 @@ impl PageSession {
         let Some(run) = self.narrated_run() else { return false };
         let now = self.run().now();
         let Some(caption) = run.story.iter().find(|caption| caption.at() == now) else { return false };
-        if self.story_waited_ms == 0.0 {
-            // The caption must appear even if no event has happened at its moment.
-            self.player.revision += 1;
-        }
-        self.story_waited_ms += wall_ms;
-        self.story_waited_ms < LOOK_MS + reading_ms(translated(&caption.say))
+        self.story.waited_ms += wall_ms;
+        !self.story.pauses_at_caption && self.story.waited_ms < LOOK_MS + reading_ms(translated(&caption.say))
+    }
+
+    /// Returns the moments of all captions, or none if they no longer describe the run.
+    fn story_moments(&self) -> Vec<Micros> {
+        let Some((entry, run)) = self.faq_entry().zip(self.narrated_run()) else { return Vec::new() };
+        let (_, key_moment) = entry.span();
+        run.story.iter().map(StoryCaption::at).chain([key_moment]).collect()
     }
 
     /// The run of the shown answer, as long as its captions describe what is on the screen.

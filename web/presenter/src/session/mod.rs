@@ -48,6 +48,8 @@ pub use self::course::{
     CheckedChoice, Course, Highlight, OpenLesson, choices, lesson_draft, lesson_key, lesson_suggestions,
     named_node, question_suggestions,
 };
+use self::faq_story::Story;
+pub use self::faq_story::StoryPosition;
 pub use self::library::Library;
 pub use self::live::LiveCluster;
 pub use self::message_log::{EXAMPLE as EXAMPLE_LOG, LogLoader};
@@ -103,8 +105,7 @@ pub struct PageSession {
     pub outbox: Outbox,
     branching: Branching,
     refused_move: Option<by_hand::Refused>,
-    /// The real time for which the run of an answer has stood at its present caption.
-    story_waited_ms: f64,
+    story: Story,
     /// The view that the page shows while no lesson is open.
     chosen_view: PageView,
     projector: Projector,
@@ -132,7 +133,7 @@ impl PageSession {
             outbox: Outbox::default(),
             branching: Branching::default(),
             refused_move: None,
-            story_waited_ms: 0.0,
+            story: Story::default(),
             chosen_view: PageView::Laboratory,
             projector: Projector::Off,
             embedding: Embedding::None,
@@ -150,6 +151,9 @@ impl PageSession {
         }
         if matches!(msg, Msg::Playback(Play | TogglePlay | StepForward | StepBack | SkipAhead)) {
             self.player.notices.clear_refusal();
+        }
+        if matches!(msg, Msg::Playback(Play | TogglePlay)) {
+            self.release_story();
         }
         if self.would_reveal_answer(&msg) {
             self.player.notices.refuse(text::lesson::ANSWER_FIRST.get());
@@ -187,8 +191,8 @@ impl PageSession {
         let pace = self.frame_pace(demo_pace);
         let span = self.player.playback.frame_span(wall_ms * pace, pause.map(|at| at - now));
         // The frame ends early at a pause, at the next step of a demonstration, and at the next caption of an answer.
-        let target =
-            [pause, demo_step, self.next_story_moment()].into_iter().flatten().fold(now + span, Ord::min);
+        let story_moment = self.next_story_moment();
+        let target = [pause, demo_step, story_moment].into_iter().flatten().fold(now + span, Ord::min);
 
         // Play in slices, so that a lesson can pause the run in between, and a slow device can end the frame early.
         while self.player.is_playing() && self.run().now() < target {
@@ -199,9 +203,11 @@ impl PageSession {
                 self.live.follow(&mut self.player);
                 return;
             }
+            if story_moment == Some(self.run().now()) {
+                self.on_story_moment();
+            }
             if self.player.is_playing() && pause == Some(self.run().now()) {
                 self.player.pause_at_key_moment();
-                self.leave_key_moment_to_caption();
                 return;
             }
             if out_of_time() {
@@ -252,13 +258,15 @@ impl PageSession {
     /// Hands a message to the part of the session that it is for.
     fn route(&mut self, msg: Msg) {
         let shows_lesson = self.shows_lesson();
+        let tells_story = self.faq_caption().is_some();
         let PageSession { player, outbox, .. } = self;
         match msg {
-            // Some controls of playback mean something else in a lesson, without key moments, and on a live cluster.
+            // Some controls of playback mean something else in a lesson or a story, without key moments, and on a live cluster.
             Msg::Playback(PlaybackMsg::StepKeyMoment(direction)) if shows_lesson => {
                 let msg = self.course.msg_of_remote(direction, &player.run);
                 self.course.update(msg, player, outbox);
             }
+            Msg::Playback(PlaybackMsg::StepKeyMoment(direction)) if tells_story => self.step_story(direction),
             Msg::Library(LibraryMsg::Restart { seed }) if shows_lesson && seed == player.run.seed => {
                 self.course.update(CourseMsg::StartOver, player, outbox);
             }
@@ -351,6 +359,7 @@ impl PageSession {
             self.log_loader = LogLoader::default();
             self.branching = Branching::default();
             self.share = ShareView::default();
+            self.story = Story::default();
             self.settings = settings_view(&self.player.run.scenario);
         }
         if changes.new_run || self.course.open().is_some() {
@@ -360,7 +369,7 @@ impl PageSession {
         // A refusal and the time spent reading a caption belong to the moment that the run has left.
         if changes.moved || changes.new_run {
             self.refused_move = None;
-            self.story_waited_ms = 0.0;
+            self.story.waited_ms = 0.0;
         }
         if changes.moved {
             self.course.on_move(&mut self.player);

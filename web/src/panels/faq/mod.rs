@@ -1,6 +1,7 @@
 //! *Common questions*: the dialog with their list, and the answer beside its run.
 
 mod list;
+mod story;
 
 use leptos::prelude::*;
 use mini_raft_course::faq::Entry;
@@ -13,6 +14,7 @@ use mini_raft_presenter::session::PageSession;
 use mini_raft_presenter::{t, tr};
 
 use self::list::SearchableList;
+pub use self::story::StoryButtons;
 use super::course::use_open_lesson;
 use super::lesson::paragraphs;
 use super::share::link_to_answer_page;

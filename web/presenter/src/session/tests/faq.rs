@@ -6,11 +6,12 @@ use mini_raft_course::syllabus::Syllabus;
 
 use super::experiments::caption;
 use super::*;
-use crate::msg::{CourseMsg, NetworkUpdate, PageView, ShareMsg, Unit};
+use crate::msg::{CourseMsg, Direction, Embedding, NetworkUpdate, PageView, ShareMsg, Unit};
 use crate::panels::caption::narrator::Narrator;
 use crate::panels::caption::view::caption_view;
 use crate::panels::checks::view::checks_view;
 use crate::panels::stage::scene::scene;
+use crate::session::StoryPosition;
 use crate::session::speed::SPEED_DEFAULT;
 use crate::text::reading_time::reading_ms;
 
@@ -27,7 +28,9 @@ fn every_run_makes_its_point_within_half_a_minute() {
     for entry in entries() {
         session.update(Msg::OpenLink(format!("#faq={}", entry.id)));
         assert_eq!((shown(&session), session.view()), (Some(&*entry.id), PageView::Learn));
-        assert_eq!(session.player.is_playing(), entry.run.is_some(), "{}", entry.id);
+        if entry.run.is_some() {
+            session.update(PlaybackMsg::Play);
+        }
         for _ in 0..300 {
             session.advance(SLOW_FRAME_MS, || false);
         }
@@ -41,7 +44,7 @@ fn every_run_makes_its_point_within_half_a_minute() {
 fn a_run_shows_only_its_own_captions_and_stands_still_while_each_is_read() {
     for entry in entries() {
         let Some(run) = &entry.run else { continue };
-        let mut session = at_link(&format!("#faq={}", entry.id));
+        let mut session = at_link(&format!("#faq={}&play", entry.id));
         let mut frames = Vec::new();
         while session.player.is_playing() {
             frames.push((session.run().now(), session.faq_caption().expect(&entry.id)));
@@ -219,5 +222,48 @@ fn a_link_without_an_id_opens_the_list_and_an_unknown_id_is_an_error() {
         let session = at_link(link);
         assert!(session.outbox.opens_faq != is_wrong && shown(&session).is_none(), "{link}");
         assert_eq!(session.notice().tone == Tone::Bad, is_wrong, "{link}");
+    }
+}
+
+#[test]
+fn every_story_waits_at_each_caption_and_back_returns() {
+    for entry in entries() {
+        let Some(run) = &entry.run else { continue };
+        let captions: Vec<&str> =
+            run.story.iter().map(|caption| &*caption.say).chain([&*run.caption]).collect();
+        let last = captions.len() - 1;
+        let mut session = at_link(&format!("#faq={}", entry.id));
+        let mut position = 0_usize;
+        for direction in [Direction::Next, Direction::Previous, Direction::Next] {
+            for _ in 0..=last {
+                assert_eq!(session.faq_caption(), Some(captions[position]), "{}", entry.id);
+                assert_eq!(
+                    session.story_position(),
+                    Some(StoryPosition { number: position + 1, count: last + 1 })
+                );
+                assert!(!session.player.is_playing() && session.notice().title.is_empty(), "{}", entry.id);
+                session.update(PlaybackMsg::StepKeyMoment(direction));
+                for _ in 0..300 {
+                    session.advance(SLOW_FRAME_MS, || false);
+                }
+                position = if direction == Direction::Next {
+                    last.min(position + 1)
+                } else {
+                    position.saturating_sub(1)
+                };
+            }
+        }
+    }
+}
+
+#[test]
+fn only_the_frame_of_an_answers_own_page_waits_at_the_first_caption() {
+    for (embedding, is_at_first) in [(Embedding::AnswerPage, true), (Embedding::Frame, false)] {
+        let mut session = session();
+        session.update(Msg::SetEmbedding(embedding));
+        session.update(Msg::OpenLink(format!("{LINK}&embed=stage,logs")));
+        let StoryPosition { number, count } = session.story_position().expect("it narrates");
+        assert_eq!(number, if is_at_first { 1 } else { count });
+        assert!(!session.player.is_playing());
     }
 }
