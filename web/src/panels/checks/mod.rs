@@ -32,6 +32,9 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
         move || if is_laboratory() { view.read().summary() } else { view.read().verdict().to_owned() };
     let name = move || match (is_laboratory(), holds()) {
         (false, _) => words(),
+        (true, true) if !view.read().is_all_kept() => {
+            tr!("{name}: {words}", name = words(), words = view.read().verdict())
+        }
         (true, true) => tr!("{checks} passed: Raft’s guarantees hold", checks = words()),
         (true, false) => tr!("Safety is broken: {violations}", violations = words()),
     };
@@ -58,6 +61,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     view! {
         <button
             class="checks-badge"
+            class:unsettled=move || view.read().holds().is_none()
             class:highlighted=move || shared.highlights(Part::Checks)
             hidden=move || !shared.shows(Part::Checks)
             data-simple=move || (!is_laboratory()).then_some("")
@@ -66,7 +70,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
             data-checks=""
             data-violations=move || view.read().violations
         >
-            <span aria-hidden="true">{move || sign(Some(holds()))}</span>
+            <span aria-hidden="true">{move || sign(view.read().holds())}</span>
             <span>{words}</span>
         </button>
         <div
@@ -87,8 +91,11 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
                     <Violation violation/>
                 </For>
             </ul>
-            <p class="checks-about" hidden=move || is_laboratory() || !holds()>
+            <p class="checks-about" hidden=move || is_laboratory() || view.read().holds() != Some(true)>
                 {t!("A server may lag behind, but no two servers have ever disagreed about a final change.")}
+            </p>
+            <p class="checks-lost" hidden=move || !view.read().has_lost_commit>
+                {t!("A committed entry is gone with its disks. Raft’s guarantees and these checks assume that disks keep their data.")}
             </p>
             <p class="checks-why" hidden=move || why_harmless.read().is_empty()>{move || explained(why_harmless.get())}</p>
             <ul class="checks-properties">

@@ -1,6 +1,8 @@
 //! The view of the safety checks.
 
 use mini_raft_core::check::{Checks, Property};
+use mini_raft_core::sim::World;
+use mini_raft_sim::servers::log_of;
 
 use crate::analysis::difference::difference;
 use crate::i18n::Phrase;
@@ -32,6 +34,8 @@ pub struct ChecksView {
     pub undecided: u64,
     /// The details of the first violations.
     pub details: Vec<ViolationView>,
+    /// Whether a committed entry is gone with its disks. Raft assumes that disks last, so no check reports that.
+    pub has_lost_commit: bool,
     /// Whether another part of the page explains the violation.
     pub is_explained: bool,
     /// Why two leaders or different logs do no harm. Empty if there are none, and in a lesson, which may ask for it.
@@ -51,13 +55,31 @@ pub struct ViolationView {
 }
 
 impl ChecksView {
+    /// Whether the guarantees hold. `None` if no check has failed, but that does not settle it.
+    pub fn holds(&self) -> Option<bool> {
+        if self.violations > 0 {
+            return Some(false);
+        }
+        if self.has_lost_commit || self.undecided > 0 {
+            return None;
+        }
+        Some(true)
+    }
+
+    /// Whether all guarantees were checked, and hold.
+    pub fn is_all_kept(&self) -> bool {
+        self.holds() == Some(true) && self.properties.iter().all(|(_, holds)| holds.is_some())
+    }
+
     /// Returns the result in plain words. It names the broken guarantee that is easiest to see.
     pub fn verdict(&self) -> &'static str {
         let is_broken = |property| self.properties.contains(&(property, Some(false)));
         match VERDICTS.into_iter().find(|(property, _)| is_broken(*property)) {
             Some((_, verdict)) => verdict.get(),
             None if self.violations > 0 => t!("A guarantee is broken"),
-            None => t!("Guarantees kept"),
+            None if self.has_lost_commit => t!("Data lost with disks"),
+            None if self.is_all_kept() => t!("Guarantees kept"),
+            None => t!("No check failed"),
         }
     }
 
@@ -76,13 +98,21 @@ pub fn checks_view(session: &PageSession) -> ChecksView {
     let mut view = checks_view_of(session.run().present().checks());
     view.is_explained =
         session.counterexample().is_some() || session.shows_lesson() || session.faq_entry().is_some();
-    if view.violations == 0 && !view.is_explained {
+    view.has_lost_commit = has_lost_commit(session.world());
+    if view.holds() == Some(true) && !view.is_explained {
         view.why_harmless = difference(session.world()).map(text::entry::difference).unwrap_or_default();
     }
     for detail in &mut view.details {
         detail.at_us = session.past().important.event(detail.event).map(|event| event.at.0);
     }
     view
+}
+
+fn has_lost_commit(world: &World) -> bool {
+    let last = world.committed();
+    let mut logs = world.machines().iter().map(log_of);
+    world.machines().iter().any(|machine| machine.wipes() > 0)
+        && !logs.any(|log| log.holds(last) || log.snapshot_id().index >= last.index)
 }
 
 /// Returns the view of these checks, without the times of the violations.
@@ -99,6 +129,7 @@ fn checks_view_of(checks: &Checks) -> ChecksView {
         violations,
         properties,
         undecided: checks.undecided(),
+        has_lost_commit: false,
         is_explained: false,
         why_harmless: String::new(),
         details: checks

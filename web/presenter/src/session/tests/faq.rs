@@ -267,3 +267,15 @@ fn only_the_frame_of_an_answers_own_page_waits_at_the_first_caption() {
         assert!(!session.player.is_playing());
     }
 }
+
+#[test]
+fn the_badge_claims_no_guarantees_once_a_committed_entry_is_gone() {
+    for (link, holds, verdict) in [
+        ("#faq=quorum-lost", Some(true), "Guarantees kept"),
+        ("#faq=quorum-lost&embed", None, "Data lost with disks"),
+        ("#faq=wiped-disk&embed", Some(true), "Guarantees kept"),
+    ] {
+        let checks = checks_view(&at_link(link));
+        assert_eq!((checks.holds(), checks.verdict()), (holds, verdict), "{link}");
+    }
+}
