@@ -174,10 +174,10 @@ async function* answer() {
   await site.close();
   if (!hasAnswers) return;
   note("an answer can be read at 1.6 Mbit/s, from a static host with gzip", median(visits.map(({ words }) => words)), seconds, "1.5 s");
-  note("  its run plays", median(visits.map(({ run }) => run)), seconds);
+  note("  its story is ready", median(visits.map(({ run }) => run)), seconds);
 }
 
-/** Returns two times since the request, in milliseconds: when the browser painted the `words`, and when the `run` played. */
+/** Returns two times since the request, in milliseconds: when the browser painted the `words`, and when the `run` was ready. */
 async function visitAnswer(url) {
   const network = await throughSlowNetwork(url);
   const page = await browser.newPage({ viewport: LAPTOP });
@@ -190,8 +190,8 @@ async function visitAnswer(url) {
   try {
     await page.goto(network.url, { waitUntil: "commit" });
     const times = await page.waitForFunction(() => {
-      const plays = window.frames[0]?.document.querySelector('[data-clock][data-playing="true"]');
-      return plays && window.wordsMs && { words: window.wordsMs, run: performance.now() };
+      const clock = window.frames[0]?.document.querySelector("[data-clock]");
+      return clock && window.wordsMs && { words: window.wordsMs, run: performance.now() };
     });
     return await times.jsonValue();
   } finally {

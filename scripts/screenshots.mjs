@@ -43,7 +43,7 @@ const PARTS_OF_PLAY = [
   { name: "stage", selector: ".stage" },
   { name: "badge", selector: "[data-picture=count]", isSmall: true },
   { name: "tag", selector: "[data-picture=tag]", isSmall: true },
-  { name: "note", selector: ".log-remark", isSmall: true },
+  { name: "note", selector: ".stage-note > span", isSmall: true },
   { name: "caption", selector: ".caption" },
 ];
 const CARD = { name: "card", selector: ".card.lesson" };
@@ -103,7 +103,7 @@ async function showLink({ name, fragment, ready, ...options }) {
 /** Names the parts of the page. A card takes the caption's place, so the picture shows Play, and below it a lesson's card. */
 async function showParts(path) {
   const context = await newContext({ viewport: { width: 1200, height: 640 }, colorScheme: "light" });
-  const style = ".notice { display: none }";
+  const style = ".notice, .node-menu { display: none }";
   const play = await openWithLabels(context, "#s=persist_empty_disk_is_new_node&t=1600000&view=play", PARTS_OF_PLAY);
   const upper = await play.screenshot({ style });
   const lesson = await openWithLabels(context, "#lesson=3.3", [CARD]);
@@ -121,6 +121,10 @@ async function showParts(path) {
 async function openWithLabels(context, fragment, parts) {
   const page = await context.newPage();
   await page.goto(`${site.url}${fragment}`);
+  if (parts.some(({ name }) => name === "note")) {
+    // Only a selected server has a note.
+    await page.locator('[data-role="leader"]').click();
+  }
   for (const part of parts) {
     const element = page.locator(part.selector).first();
     await element.waitFor({ timeout: 60_000 });

@@ -6,10 +6,10 @@ import { accessibilityFindings, eventually, focusReaches, pageTest } from "./har
 
 const PHONE = { viewport: { width: 360, height: 640 }, hasTouch: true, firstVisit: true, reducedMotion: "reduce" };
 
-pageTest("The words below the logs say once that a server has lost its disk", { reducedMotion: "reduce" }, async ({ page }) => {
+pageTest("A story is the only voice", { reducedMotion: "reduce" }, async ({ page }) => {
   await page.evaluate(() => (location.hash = "faq=wiped-disk&t=750000"));
-  await page.locator(".stage-note").getByText("lost its disk").waitFor();
-  await eventually(page, "no remark", () => document.querySelector(".log-remark").textContent.trim() === "");
+  await page.locator(".story").waitFor();
+  assert.equal((await page.locator(".stage-note, .log-remark").allTextContents()).join("").trim(), "");
 });
 
 pageTest("After Try it yourself, a phone can add and remove a server as the answer did", PHONE, async ({ page }) => {

@@ -168,3 +168,13 @@ pageTest("A small embedded page has separate servers, a restart, a timeline, and
   }
   assert.equal(await full.getAttribute("href"), `${url}#s=default&t=320000&view=play`);
 });
+
+pageTest("Back closes whichever dialog is open", { reducedMotion: "reduce" }, async ({ page }) => {
+  for (const name of ["Share and save", "Help"]) {
+    await switchView(page, "Play");
+    await page.getByRole("button", { name, exact: true }).click();
+    await page.locator("dialog[open]").waitFor();
+    await page.goBack();
+    await page.locator("dialog[open]").waitFor({ state: "detached" });
+  }
+});

@@ -52,12 +52,13 @@ pub fn focus_first_once_drawn(selectors: &'static [&'static str]) {
 /// Once the page shows the current changes, moves the focus to a [fallback](FALLBACKS) if they have removed, hidden or
 /// disabled its element. Otherwise a keyboard user would have to start again at the top of the page.
 pub fn catch_focus() {
-    if LAST_FOCUS.with_borrow(Option::is_some) {
+    if LAST_FOCUS.with_borrow(Option::is_some) && !IS_CHECK_DUE.replace(true) {
         once_drawn(Box::new(move_lost_focus));
     }
 }
 
 fn move_lost_focus() {
+    IS_CHECK_DUE.set(false);
     if !is_focus_lost() {
         return;
     }
@@ -145,6 +146,7 @@ thread_local! {
     static INPUT_DEVICE: Cell<Option<InputDevice>> = const { Cell::new(None) };
     /// The element that had the focus last, and its fallback. Once it is removed, its region is no longer known.
     static LAST_FOCUS: RefCell<Option<(Element, &'static str)>> = const { RefCell::new(None) };
+    static IS_CHECK_DUE: Cell<bool> = const { Cell::new(false) };
     /// Whether the page itself is moving the focus. It then decides whether to scroll.
     static IS_GIVEN: Cell<bool> = const { Cell::new(false) };
 }

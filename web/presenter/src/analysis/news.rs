@@ -6,11 +6,12 @@ use mini_raft_core::sim::{Command, DropReason, Event, EventKind, Machine, Target
 use mini_raft_core::time::Micros;
 
 use super::Analysis;
-use super::data::op_of;
+use super::data::command;
 use super::importance::Importance;
 use super::reads::{ReadAnswer, arrived_answer};
 use super::votes::won_as_outsider;
 use crate::history::past_events::Past;
+use crate::msg::is_you;
 
 /// Something that has happened.
 #[derive(Clone, Debug, PartialEq)]
@@ -121,13 +122,16 @@ pub enum News {
     Committed {
         leader: NodeId,
         op: Op,
+        /// Whether the user has sent it.
+        is_own: bool,
     },
 }
 
 impl News {
     pub fn importance(&self) -> Importance {
         match self {
-            News::Committed { .. } => Importance::Routine,
+            News::Committed { is_own: false, .. } => Importance::Routine,
+            News::Committed { is_own: true, .. } => Importance::Request,
             News::Won { .. }
             | News::Deposed { .. }
             | News::Resigned { .. }
@@ -269,13 +273,18 @@ fn of_fact(fact: &Fact, node: NodeId, term: Term, world: &World) -> Option<News>
 }
 
 /// Returns the news that a leader has committed the entries after `from`, up to `last`: a finished change of members if
-/// one is among them, or else the last command.
+/// one is among them, or else the user's command, or else the last one.
 fn of_commit(leader: NodeId, from: Index, last: EntryId, world: &World) -> Option<News> {
     let EntryId { term, index: to } = last;
     // The leader may have crashed since, so any log with that entry will do.
     let mut logs = world.machines().iter().filter_map(Machine::node).map(|server| server.log());
     let log = logs.find(|log| log.get(to).is_some_and(|entry| entry.term == term))?;
     let committed = (from.0 + 1..=to.0).rev().map_while(|index| log.get(Index(index)));
+    let own = committed
+        .clone()
+        .filter(|entry| entry.term == term)
+        .filter_map(command)
+        .find(|command| is_you(&command.client));
     let mut configurations = committed.filter_map(|entry| match &entry.payload {
         // A new leader commits old entries again, and those are not news.
         Payload::Configuration(configuration) if entry.term == term => Some(configuration),
@@ -287,7 +296,10 @@ fn of_commit(leader: NodeId, from: Index, last: EntryId, world: &World) -> Optio
             voters: members.voters().len(),
             learners: members.learners().len(),
         },
-        None => News::Committed { leader, op: op_of(log.get(to)?)? },
+        None => {
+            let told = own.or_else(|| command(log.get(to)?))?;
+            News::Committed { leader, is_own: is_you(&told.client), op: told.op }
+        }
     })
 }
 

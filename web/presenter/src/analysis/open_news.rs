@@ -19,7 +19,7 @@ impl Analysis<'_> {
     /// Returns the news from the event `seq` and the moment `at` on that has not ended, the latest first. Each has the
     /// number of its event.
     ///
-    /// An election or any later news is a next step, except that a routine commit ends only other commits. A violation
+    /// An election or any later news is a next step, except that a commit ends only routine commits. A violation
     /// has none.
     pub fn open_news(self, seq: u64, at: Micros) -> Vec<(News, u64)> {
         let mut open = Vec::new();
@@ -35,8 +35,8 @@ impl Analysis<'_> {
                 continue;
             }
             let Some(news) = self.news_in(event) else { continue };
-            let is_commit = news.importance() == Importance::Routine;
-            let is_replaced = is_commit && has_later_commit;
+            let is_commit = matches!(news, News::Committed { .. });
+            let is_replaced = news.importance() == Importance::Routine && has_later_commit;
             if !is_replaced && self.is_current(&news) && !self.has_taken_effect(&news, event) {
                 open.push((news, event.seq));
             }

@@ -17,6 +17,7 @@ use super::sides::joint_configuration;
 use super::tally::{Quorum, last_old_entry, majority_of};
 use super::visitor::latest_client;
 use super::{Analysis, servers};
+use crate::msg::is_you;
 
 type Server = Node<Switchable>;
 
@@ -45,8 +46,9 @@ pub enum State {
     SplitVote { nodes: Vec<NodeId>, term: Term },
     /// So many servers have refused a candidate that the others are not a majority.
     Refused { node: NodeId },
-    /// This is the oldest command of the leader's own term that it has not committed. Play's scripted client may have sent it.
-    Copying { leader: NodeId, op: Op, quorum: Quorum, is_scripted: bool },
+    /// This is the oldest command of the leader's own term that it has not committed. Play's scripted client or
+    /// the user may have sent it.
+    Copying { leader: NodeId, op: Op, quorum: Quorum, is_scripted: bool, is_own: bool },
     /// The leader checks that it still leads, before it answers the user's read (§8).
     Reading { leader: NodeId },
     /// The answer to the user's read is on its way.
@@ -118,16 +120,17 @@ impl State {
     pub fn importance(&self) -> Importance {
         match self {
             State::NoLeader | State::Degraded { .. } | State::Leading { .. } => Importance::Background,
-            State::FollowerCutOff { .. } => Importance::Link,
+            State::FollowerCutOff { .. } | State::Behind { .. } | State::OldEntries { .. } => {
+                Importance::Delay
+            }
+            State::Copying { is_own: false, .. } => Importance::Routine,
             State::CandidateCutOff { .. }
             | State::PreCandidateCutOff { .. }
-            | State::PreVoteRefused { .. }
-            | State::Behind { .. }
-            | State::OldEntries { .. } => Importance::Server,
+            | State::PreVoteRefused { .. } => Importance::Server,
             State::OldLeader { .. } | State::LeaderCutOff { .. } | State::LeaderPaused { .. } => {
                 Importance::Leader
             }
-            State::Copying { .. } | State::Reading { .. } | State::Unanswered { .. } => Importance::Routine,
+            State::Copying { .. } | State::Reading { .. } | State::Unanswered { .. } => Importance::Request,
             State::TooFewRunning { .. }
             | State::DisksLost { .. }
             | State::Disconnected
@@ -199,7 +202,13 @@ fn with_leader(analysis: Analysis, leader: &Server) -> Vec<State> {
         states.push(State::Joint { leader: id, old, new });
     } else if let Some(KvCommand { op, client, .. }) = oldest_uncommitted_command(leader) {
         let quorum = Quorum::of(leader, Rule::CommitMajority, configuration.voters());
-        states.push(State::Copying { leader: id, op, quorum, is_scripted: &*client.0 == SCRIPTED_CLIENT });
+        states.push(State::Copying {
+            leader: id,
+            op,
+            quorum,
+            is_scripted: &*client.0 == SCRIPTED_CLIENT,
+            is_own: is_you(&client),
+        });
     }
     states.extend(unanswered(world));
     let others = servers(world).filter(|node| node.id() != id && runs(world, node.id()));

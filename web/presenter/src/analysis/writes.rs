@@ -14,17 +14,13 @@ impl<'a> Analysis<'a> {
         self.writes().filter(|write| is_lost(self.world, write)).map(|write| &write.op).collect()
     }
 
-    /// Returns the lost writes that are the latest thing to tell the visitor: their last request, and those that a log
-    /// has removed since that request last moved on.
-    pub(crate) fn newly_lost_writes(self) -> Vec<&'a Op> {
-        let Some(latest) = self.user_requests().next() else { return Vec::new() };
-        let mut lost: Vec<&Write> = self.writes().filter(|write| is_lost(self.world, write)).collect();
-        let is_latest = |write: &Write| write.sent.event == latest.number;
-        // The timeout of a lost request adds nothing to its loss.
-        let since =
-            if lost.last().is_some_and(|write| is_latest(write)) { latest.number } else { latest.last_event };
-        lost.retain(|write| is_latest(write) || self.is_removed_after(write, since));
-        lost.into_iter().map(|write| &write.op).collect()
+    /// Returns the lost write that is the latest thing to tell the visitor: their last request, or one that a log has
+    /// removed since that request last moved on.
+    pub(crate) fn newly_lost_write(self) -> Option<&'a Op> {
+        let latest = self.user_requests().next()?;
+        let write = self.writes().filter(|write| is_lost(self.world, write)).last()?;
+        let is_new = write.sent.event == latest.number || self.is_removed_after(write, latest.last_event);
+        is_new.then_some(&write.op)
     }
 
     fn is_removed_after(self, write: &Write, seq: u64) -> bool {

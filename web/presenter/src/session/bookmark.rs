@@ -84,7 +84,7 @@ impl Bookmark {
                 .map(|case| case.link.clone())
                 .filter(|link| !link.is_empty()),
             branches: run.branches().save(),
-            playing: session.player.is_playing(),
+            playing: session.player.is_playing() && !session.is_on_way_to_caption(),
             speed: session.player.playback.speed(),
             view: Some(session.chosen_view),
             breakpoints: Some(session.player.breakpoints.list.iter().map(StoredBreakpoint::of).collect()),

@@ -46,15 +46,20 @@ impl PageSession {
         let now = self.run().now();
         let target = match direction {
             Direction::Next => self.next_story_moment(),
-            Direction::Previous => self.story_moments().into_iter().rfind(|at| *at < now),
+            Direction::Previous => self.story_moments().into_iter().filter(|at| *at <= now).nth_back(1),
         };
         let Some(target) = target else { return };
-        if direction == Direction::Next && !self.player.is_playing() {
+        if direction == Direction::Next && !self.is_on_way_to_caption() {
             self.story.pauses_at_caption = true;
             self.player.set_playing(true);
         } else {
             self.player.update(PlaybackMsg::RunTo { at_us: target.0 });
         }
+    }
+
+    /// Whether the run plays only until its next caption.
+    pub(super) fn is_on_way_to_caption(&self) -> bool {
+        self.player.is_playing() && self.story.pauses_at_caption && self.faq_caption().is_some()
     }
 
     /// Lets the story go on by itself, and at once: the user has had time for its present caption.

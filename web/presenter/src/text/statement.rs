@@ -126,7 +126,8 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
             tr!("A split vote: nobody has a majority in term {term}. The next timeout starts a new vote.")
         }
         State::Refused { node } => vote::too_many_refuse(node),
-        State::Copying { leader, ref op, quorum: Quorum { needed, voters }, is_scripted } => match voters {
+        State::Copying { leader, ref op, quorum: Quorum { needed, voters }, is_scripted, .. } => match voters
+        {
             1 => tr!("{leader} stores {change}. It is a majority by itself.", change = change(op)),
             // Translators: "app" is the name of a client, and stays as it is.
             2.. if is_scripted => tr!(
@@ -315,10 +316,10 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
         News::SnapshotInstalled { node } => {
             tr!("{node} catches up with a snapshot: a copy of all the data.")
         }
-        News::Committed { leader, ref op } if may_cite_rule => {
+        News::Committed { leader, ref op, .. } if may_cite_rule => {
             tr!("{leader} commits {change}: a majority has it, so it is final.", change = change(op))
         }
-        News::Committed { leader, ref op } => tr!("{leader} commits {change}.", change = change(op)),
+        News::Committed { leader, ref op, .. } => tr!("{leader} commits {change}.", change = change(op)),
     }
 }
 

@@ -41,7 +41,6 @@ const CHOOSE_AGAIN: &str = "Choose again: your earlier choice does not fit this 
 /// The name of the lesson's file.
 const FILE: &str = "lesson.json";
 
-/// The dialog.
 #[component]
 pub fn Author() -> impl IntoView {
     view! {

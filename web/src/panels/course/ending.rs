@@ -14,7 +14,6 @@ const PAPER: &str = "https://raft.github.io/raft.pdf";
 const LAB: &str = "https://pdos.csail.mit.edu/6.824/";
 const TOUR: &str = "core/raft/README.md";
 
-/// The dialog.
 #[component]
 pub fn Ending() -> impl IntoView {
     let ends_essentials = use_run().view(Refresh::Event, |session| {

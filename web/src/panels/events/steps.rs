@@ -8,6 +8,7 @@ use mini_raft_presenter::panels::events::steps::{StepLine, StepsView, steps};
 use mini_raft_presenter::shared::Micros;
 use mini_raft_presenter::text::moment;
 
+use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::{For, named, sentence};
 
@@ -44,7 +45,11 @@ pub(super) fn Steps() -> impl IntoView {
 fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let StepLine { position, at_us, text } = step;
-    let leave_out = move |_| dispatcher.send(BranchMsg::LeaveOut(position));
+    let leave_out = move |_| {
+        dispatcher.send(BranchMsg::LeaveOut(position));
+        // The notice asks the user to press play.
+        browser::focus(".segments .primary");
+    };
     let is_past = move || (position < view.read().past).to_string();
     // The user can go only to moments that the run has already reached.
     let is_unreached = move || position >= view.read().known;

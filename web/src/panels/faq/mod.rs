@@ -22,7 +22,6 @@ use crate::browser;
 use crate::state::{Dialog, Refresh, use_dispatcher, use_run, use_shared};
 use crate::ui::{FaqButton, Modal, Slider, SliderScale, sentence};
 
-/// The dialog.
 #[component]
 pub fn Faq() -> impl IntoView {
     view! { <Modal name="faq" title=t!("Common questions") dialog=Dialog::Faq footer=link_to_pages()><SearchableList/></Modal> }
@@ -52,7 +51,9 @@ pub fn Answer(entry: &'static Entry) -> impl IntoView {
         browser::focus_without_scrolling("#faq-question");
         browser::reveal_stage();
     };
-    let again = move || view! { <button type="button" on:click=replay>{t!("Show it again")}</button> };
+    let is_at_start = use_run()
+        .view(Refresh::Event, |session| session.story_position().is_some_and(|story| story.number == 1));
+    let again = move || view! { <button type="button" disabled=move || is_at_start.get() on:click=replay>{t!("Show it again")}</button> };
     if shared.screen.get_untracked().embedding == Embedding::AnswerPage {
         return view! { <p class="faq-again">{again()}</p> }.into_any();
     }

@@ -27,11 +27,11 @@ pub fn StoryButtons() -> impl IntoView {
     view! {
         <div class="story">
             <button type="button" aria-disabled=move || is_first().to_string() on:click=move |_| step(Direction::Previous)>
-                {t!("Back")}
+                {t!("previous page" => "Back")}
             </button>
             <span>{words}</span>
             <button class="primary" type="button" aria-disabled=move || is_last().to_string() on:click=move |_| step(Direction::Next)>
-                {t!("Next")}
+                {t!("next page" => "Next")}
             </button>
         </div>
     }

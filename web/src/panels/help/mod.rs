@@ -14,7 +14,6 @@ use crate::browser::repository;
 use crate::state::{ColourTheme, Dialog, use_dispatcher, use_preferences, use_shared};
 use crate::ui::{FaqButton, Modal, sentence};
 
-/// The dialog.
 #[component]
 pub fn Help() -> impl IntoView {
     view! { <Modal name="help" title=t!("How to use this page") dialog=Dialog::Help><Contents/></Modal> }

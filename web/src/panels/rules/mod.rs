@@ -11,7 +11,6 @@ use crate::browser;
 use crate::state::{Dialog, use_dialogs, use_dispatcher, use_shared};
 use crate::ui::{Modal, explained};
 
-/// The dialog.
 #[component]
 pub fn Rules() -> impl IntoView {
     view! { <Modal name="rules" title=t!("Break it") dialog=Dialog::Rules><Contents/></Modal> }

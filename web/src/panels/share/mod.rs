@@ -27,7 +27,6 @@ const CHAT_LETTERS_MAX: usize = 2_000;
 const PANEL_NAMES: [Phrase; 3] =
     [phrase!("the logs"), phrase!("the laboratory's side panel"), phrase!("the laboratory's top bar")];
 
-/// The dialog.
 #[component]
 pub fn Share() -> impl IntoView {
     view! { <Modal name="share" title=t!("Share and save this run") dialog=Dialog::Share><Contents/></Modal> }

@@ -66,13 +66,12 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
 #[component]
 fn BranchButtons(branch: u32, name: String) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let send = move |msg: Msg| dispatcher.send(msg);
     let compare = Comparison { branch, at_ends: false };
     // Deletion cannot be undone, so it takes two clicks.
     let awaits_confirmation = RwSignal::new(false);
     let delete = move |_| {
         if awaits_confirmation.get() {
-            send(Msg::Branch(BranchMsg::Delete(branch)));
+            dispatcher.send(Msg::Branch(BranchMsg::Delete(branch)));
         } else {
             awaits_confirmation.set(true);
         }
@@ -86,14 +85,14 @@ fn BranchButtons(branch: u32, name: String) -> impl IntoView {
             <button
                 type="button"
                 aria-label=named(&format!("Go there: {name}"))
-                on:click=move |_| send(Msg::Branch(BranchMsg::Switch(branch)))
+                on:click=move |_| dispatcher.send(Msg::Branch(BranchMsg::Switch(branch)))
             >
                 "Go there"
             </button>
             <button
                 type="button"
                 aria-label=named(&format!("Compare with {name}"))
-                on:click=move |_| send(Msg::Branch(BranchMsg::Compare(Some(compare))))
+                on:click=move |_| dispatcher.send(Msg::Branch(BranchMsg::Compare(Some(compare))))
             >
                 "Compare"
             </button>

@@ -22,7 +22,6 @@ use crate::ui::{CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, Save
 const ROWS_MIN: usize = 4;
 const ROWS_MAX: usize = 10;
 
-/// The dialog.
 #[component]
 pub fn TypedLogs() -> impl IntoView {
     view! {

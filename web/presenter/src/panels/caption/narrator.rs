@@ -134,7 +134,8 @@ impl Narrator {
         }
         let is_read = now_ms >= self.read_at_ms;
         let has_ended = has_ended(&shown, session);
-        if is_read && has_ended {
+        // News that has ended may bridge one step that is too short.
+        if has_ended && now_ms >= self.read_at_ms + READABLE_MS {
             return lasting_instead_of(next, states, session);
         }
         let is_hurried = has_ended || is_urgent(&next.statement, &shown.statement, session);
@@ -157,7 +158,7 @@ impl Narrator {
         if self.skipped.as_ref().is_some_and(|skipped| skipped.is_like(state)) {
             return true;
         }
-        let ends_soon = coming_states(session).is_some_and(|coming| !is_among(state, &coming));
+        let ends_soon = coming_states(session).is_some_and(|coming| !lasts(state, &coming));
         self.skipped = ends_soon.then(|| state.clone());
         ends_soon
     }
@@ -214,7 +215,7 @@ fn is_urgent(next: &Statement, shown: &Statement, session: &PageSession) -> bool
     match next.importance() {
         // Only a paced run leaves the time to tell of each write.
         Importance::Routine => session.is_paced(),
-        importance => importance > Importance::Routine || importance > shown.importance(),
+        importance => importance >= Importance::Request || importance > shown.importance(),
     }
 }
 
@@ -226,6 +227,11 @@ fn has_ended(line: &Line, session: &PageSession) -> bool {
 
 fn is_among(state: &State, states: &[State]) -> bool {
     states.iter().any(|other| other.is_like(state))
+}
+
+/// Whether the sentence of a state stays true. The answer to a read goes on as news when it has arrived.
+fn lasts(state: &State, coming: &[State]) -> bool {
+    matches!(state, State::Answering(_)) || is_among(state, coming)
 }
 
 /// Returns the states that will hold after [`READABLE_MS`], if a simulation plays at its default speed.
@@ -241,7 +247,7 @@ fn lasting_instead_of(line: Line, states: &[State], session: &PageSession) -> Li
     if let Statement::State(state) = &line.statement
         && states.len() > 1
         && let Some(coming) = coming_states(session)
-        && !is_among(state, &coming)
+        && !lasts(state, &coming)
         && let Some(lasting) = states.iter().find(|other| is_among(other, &coming))
     {
         return Line::of_state(lasting);

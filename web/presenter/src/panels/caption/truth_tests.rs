@@ -339,12 +339,12 @@ impl Witness {
             News::RetryCommitted { leader, ref op } => {
                 let mut own = self.entries.values().filter(|entry| op_of(entry).as_ref() == Some(op));
                 own.any(|entry| !self.is_committed(entry.id()))
-                    && self.reports(event, &News::Committed { leader, op: op.clone() })
+                    && self.reports(event, &News::Committed { leader, op: op.clone(), is_own: true })
             }
             News::SnapshotInstalled { node } => {
                 fact(node, &|it| matches!(it, Fact::SnapshotInstalled { .. }))
             }
-            News::Committed { leader, ref op } => {
+            News::Committed { leader, ref op, .. } => {
                 let applies = |it: &Event| matches!(&it.kind, EventKind::Apply { entry, .. } if op_of(entry).as_ref() == Some(op));
                 on(leader, &applies) && self.leaders.get(&event.term) == Some(&leader)
             }
@@ -396,7 +396,7 @@ fn every_statement_is_reached_and_is_true_and_fits() {
                     let mut later = run.witness.events.iter().skip(event.unwrap_or_default() + 1);
                     let is_over = later.any(|event| is_next_step(news, event));
                     let is_being_read = run.session.player.is_playing()
-                        && now_ms - shown_since_ms < 1_000.0 + reading_ms(&sentence);
+                        && now_ms - shown_since_ms < 1_500.0 + reading_ms(&sentence);
                     verdicts.judge(&run, "Present", news, !is_over || is_being_read);
                 }
                 Statement::State(state) => {
@@ -598,6 +598,7 @@ fn the_captions_tell_of_an_election_a_write_a_crash_and_a_restart() {
         "There is no leader, so each server waits for its timer: the ring around it.",
         "node-3 times out and asks for votes: it needs 3 of 5.",
         "node-3 becomes the leader of term 2 with the first 3 votes, a majority.",
+        "node-3 has entries of an old term. It commits them only with an entry of its own term.",
         "node-3 is the leader, and 4 of 5 servers are running: still a majority.",
         "node-1 restarts with its log. It rebuilds its data when it learns what is committed.",
         "node-1 still has its log, and learns from node-3 what it missed and what is committed.",

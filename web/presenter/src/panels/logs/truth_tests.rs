@@ -226,7 +226,7 @@ fn equal_repairs_are_drawn_at_each_log_and_told_once() {
     let has_removed = |note: &&LogNote| note.below.iter().any(|it| it.entry.mark == Mark::Removed);
     assert_eq!(view.notes.iter().filter(has_removed).count(), 4);
     assert_eq!(
-        view.remark,
+        super::notes::remark(&view.notes, &[]),
         "node-3 took the entries of node-0 instead. The same at node-4, node-5 and node-6."
     );
 }

@@ -8,7 +8,7 @@ use crate::panels::experiment::view::experiment_view;
 use crate::panels::inspector::view::inspector_view;
 use crate::panels::lesson::view::{ChoiceSign, LessonView, QuestionView, lesson_view};
 use crate::panels::stage::reason::reason_sentences;
-use crate::session::{Feature, PageSession};
+use crate::session::{Feature, Narration, PageSession};
 use crate::{t, text, tr};
 
 /// What the cards say at one moment.
@@ -34,7 +34,9 @@ impl Cards {
         let mut cards = Cards {
             heading: session.screen().view.label().to_owned(),
             run: session.run().id(),
-            is_playing: session.player.is_playing() && !session.run().is_by_hand(),
+            is_playing: session.player.is_playing()
+                && !session.run().is_by_hand()
+                && session.screen().narration != Narration::Story,
             explanation: explanation(session),
             ..Cards::default()
         };

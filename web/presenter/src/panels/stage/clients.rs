@@ -99,6 +99,13 @@ fn visitor_view<'a>(moment: &Moment<'a>, position: u32, latest: &'a Client) -> C
     {
         view.lines = lines(moment, latest, &last.request);
     }
+    let is_resent = analysis
+        .user_requests()
+        .next()
+        .is_some_and(|last| analysis.resent_writes().last() == Some(&last.request.op));
+    if is_resent && view.lines.len() < LINES_MAX {
+        view.lines.push((tr!("was sent again"), Tone::Quiet));
+    }
     show_lost_writes(moment, &mut view);
     view
 }
@@ -109,15 +116,14 @@ fn show_lost_writes(moment: &Moment, view: &mut ClientView) {
     if count == 0 {
         return;
     }
-    let newly_lost = moment.analysis.newly_lost_writes();
-    if let Some((last, others)) = newly_lost.split_last() {
+    if let Some(last) = moment.analysis.newly_lost_write() {
         view.server = None;
         view.lines = vec![
             (fitted(&op_words(last), SUBJECT_WIDTH), Tone::Notable),
             (tr!("not committed ✕"), Tone::Bad),
         ];
-        if !others.is_empty() {
-            view.lines.push((tr!("and {count} more", count = others.len()), Tone::Quiet));
+        if count > 1 {
+            view.lines.push((tr!("and {count} more", count = count - 1), Tone::Quiet));
         }
     } else if (1..LINES_MAX).contains(&view.lines.len()) {
         // Translators: a short line after the user’s latest request. It counts their writes that are gone.

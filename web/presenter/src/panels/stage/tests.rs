@@ -395,6 +395,8 @@ fn every_candidate_shows_its_count_and_the_note_names_two_or_the_selected_one() 
         Vec::from_iter(note(&scene(session), f64::INFINITY).iter().map(|it| it.sentences[0][..6].to_owned()))
     };
     assert!(scene(&session).faces.iter().all(|it| it.counts[0].count.missing() == 1));
+    assert_eq!(subjects(&session), [""; 0], "the caption tells of them");
+    session.update(crate::msg::Msg::SwitchView(crate::msg::PageView::Learn));
     assert_eq!(subjects(&session), ["node-0", "node-1"]);
     session.update(SelectionMsg::Select(Selection::Node(1)));
     assert_eq!(subjects(&session), ["node-1"]);
@@ -406,7 +408,7 @@ fn only_the_selected_server_shows_its_indexes() {
     run_to(&mut session, 500);
     assert_eq!(tag_words(&session), [""; 0]);
     session.update(SelectionMsg::Select(Selection::Node(1)));
-    assert_eq!(tag_words(&session), ["2 of 2 committed"]);
+    assert_eq!(tag_words(&session), ["commit index 2"]);
 }
 
 #[test]

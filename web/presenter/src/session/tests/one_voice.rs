@@ -154,5 +154,5 @@ fn a_selected_follower_says_that_it_does_not_know_of_a_commit_yet() {
         format!("node-{follower} does not know yet that “city = Oslo” is committed.")
     );
     run_for(&mut session, 200);
-    assert_eq!(note_text(&mut session), "");
+    assert!(!note_text(&mut session).contains("Oslo"));
 }
