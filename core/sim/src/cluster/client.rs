@@ -86,6 +86,8 @@ pub struct Finished {
 pub(super) struct QueuedOperation {
     pub(super) op: Op,
     pub(super) to: NodeId,
+    /// Whether it goes to whoever leads when it is sent. `to` counts only if nobody does.
+    pub(super) follows_leader: bool,
     /// Whether the client asks only this one server.
     pub(super) once: bool,
 }

@@ -202,13 +202,14 @@ impl World {
             let next = now + every.max(Micros(1));
             this.next_own_at = Some(next);
             self.queue.add(next, Scheduled::NextOperation(client));
-            self.begin(client, QueuedOperation { op, to, once: false }, events);
+            self.begin(client, QueuedOperation { op, to, follows_leader: false, once: false }, events);
         }
     }
 
     /// Gives an operation its request number, reports its beginning, and sends its first attempt.
     fn begin(&mut self, client: ClientIndex, queued: QueuedOperation, events: &mut Vec<Event>) {
-        let QueuedOperation { op, to, once } = queued;
+        let QueuedOperation { op, to, follows_leader, once } = queued;
+        let to = if follows_leader { self.leader().unwrap_or(to) } else { to };
         let this = self.client_mut(client);
         let request = this.next_request();
         let kind = EventKind::Invoke { client: this.id().clone(), request, op: op.clone() };

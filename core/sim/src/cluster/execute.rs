@@ -110,7 +110,12 @@ impl World {
                 Ok(())
             }
             Command::Request { client, op, to, once } => {
-                let queued = QueuedOperation { op: op.clone(), to: self.find(*to)?, once: *once };
+                let queued = QueuedOperation {
+                    op: op.clone(),
+                    to: self.find(*to)?,
+                    follows_leader: *to == Target::Leader,
+                    once: *once,
+                };
                 self.request(client, queued, events);
                 Ok(())
             }

@@ -8,6 +8,7 @@ use super::experiments::{act, caption};
 use super::first_minute::{after, watch};
 use super::*;
 use crate::analysis::data::command;
+use crate::analysis::visitor::sending_client;
 use crate::msg::is_you;
 use crate::panels::stage::scene::scene;
 use crate::panels::state_machines::status::form_status;
@@ -187,4 +188,20 @@ fn the_form_shows_a_result_only_if_the_corner_cannot() {
         session.arrange(0.0, &|| Movement::Jump);
         assert_eq!(form_status(&session).shows_result, shows_result);
     }
+}
+
+#[test]
+fn queued_writes_go_to_the_new_leader_in_order() {
+    let mut session = after(12.0);
+    let old = leader(&session);
+    for number in 1..=4 {
+        act(&mut session, set("n", &number.to_string()));
+    }
+    act(&mut session, ClusterMsg::Crash(old));
+    for _ in 0..1_000 {
+        run_for(&mut session, 10);
+        let open = sending_client(session.world()).and_then(|client| client.operation());
+        assert!(open.is_none_or(|open| number_in(&open.op) == 1 || open.to.0 != old), "{open:?}");
+    }
+    assert_eq!(numbers(&session, leader(&session)), [1, 2, 3, 4]);
 }

@@ -8,7 +8,7 @@ use mini_raft_core::raft::{
 use mini_raft_core::sim::NetworkPayload;
 use mini_raft_core::sim::event::ClientAnswer;
 
-use crate::text::{op, or_none, outcome, payload_label, plural};
+use crate::text::{labels, op, or_none, outcome, payload_label, plural};
 use crate::tr;
 
 /// Maximum number of log entries of a message that are listed. The others are counted.
@@ -19,10 +19,15 @@ pub(super) fn message_fields(payload: &NetworkPayload) -> Vec<(&'static str, Str
     match payload {
         NetworkPayload::Peer(message) => peer_fields(message),
         NetworkPayload::Request { client, request, op: asked, .. } => {
-            vec![("client", client.to_string()), ("request", request.to_string()), ("operation", op(asked))]
+            vec![
+                ("client", labels::client(&client.0).to_owned()),
+                ("request", request.to_string()),
+                ("operation", op(asked)),
+            ]
         }
         NetworkPayload::Reply { client, request, answer } => {
-            let mut fields = vec![("client", client.to_string()), ("request", request.to_string())];
+            let mut fields =
+                vec![("client", labels::client(&client.0).to_owned()), ("request", request.to_string())];
             match answer {
                 ClientAnswer::Done { outcome: came_to, index } => {
                     fields.push(("index", index.to_string()));
