@@ -246,11 +246,20 @@ export function logsAgree(page, { names = NODES, least = 1 } = {}) {
   );
 }
 
+/** Returns the point of the window at this part of a lane, just beside its line. */
+export function pointOnLane(page, from, to, part = 0.5) {
+  return page.locator(`[data-link="${from}:${to}"] .lane-hit`).evaluate((area, part) => {
+    const { x, y } = new DOMPoint(part * area.width.baseVal.value, 3).matrixTransform(area.getScreenCTM());
+    return { x, y };
+  }, part);
+}
+
 /** Cuts or heals one direction of a link with a click on its lane, while Shift is held. */
 export async function clickLane(page, from, to) {
-  const lane = page.locator(`[data-link="${from}:${to}"]`);
-  // A message may cover the middle of the lane, so the event goes directly to the lane.
-  await lane.dispatchEvent("click", { shiftKey: true });
+  const { x, y } = await pointOnLane(page, from, to);
+  await page.keyboard.down("Shift");
+  await page.mouse.click(x, y);
+  await page.keyboard.up("Shift");
 }
 
 /** Waits until this direction of the link is cut, or with `cut` false, until it works. */

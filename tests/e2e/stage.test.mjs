@@ -41,8 +41,8 @@ pageTest("A partition moves servers only if no line can part its groups, and not
 });
 
 pageTest("In Play, a click goes through a passing message to its link", { fragment: "#view=play" }, async ({ page }) => {
-  const hit = await eventually(page, "a message with words is between two servers", () => {
-    const area = document.querySelector('[data-kind="append-entries"][data-motion="flying"] .hit:not(.wordless)');
+  const hit = await eventually(page, "a message is between two servers", () => {
+    const area = document.querySelector('[data-kind="append-entries"][data-motion="flying"] .hit');
     if (!area) return null;
     const { x, y, width, height } = area.getBoundingClientRect();
     return document.elementFromPoint(x + width / 2, y + height / 2).closest(".lane, .message")?.getAttribute("class");

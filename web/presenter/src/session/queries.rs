@@ -3,6 +3,7 @@
 use mini_raft_core::sim::{Flight, World};
 use mini_raft_core::timeline::{BranchId, Timeline};
 use mini_raft_course::faq::Control;
+use mini_raft_course::parts::Part;
 
 use super::cluster::commands;
 use super::{ActiveRun, Case, PageSession};
@@ -12,7 +13,7 @@ use crate::cluster_view::nodes::{StageView, stage_view};
 use crate::cluster_view::run_source::RunSource;
 use crate::history::past_events::Past;
 use crate::i18n::is_translated;
-use crate::msg::{Comparison, Selection};
+use crate::msg::{ClusterMsg, Comparison, Selection};
 use crate::text::Names;
 use crate::tr;
 
@@ -40,6 +41,14 @@ impl PageSession {
     /// Whether the session shows a simulation, a recording, a message log or a live cluster.
     pub fn source(&self) -> RunSource {
         if self.message_log().is_some() { RunSource::MessageLog } else { self.live.source(&self.player) }
+    }
+
+    /// Whether a click on a link cuts it.
+    pub fn may_cut_links(&self) -> bool {
+        let cut = ClusterMsg::CutBoth(0, 1);
+        self.screen().parts.has(Part::Cuts)
+            && self.source().why_forbidden(&cut).is_empty()
+            && self.course.why_forbidden(self.run(), &commands(&cut, self.world())).is_none()
     }
 
     /// The selected message, while it is in flight.

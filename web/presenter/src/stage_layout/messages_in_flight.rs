@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
 use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{DropReason, Endpoint, Machine, NetworkPayload, World};
+use mini_raft_core::sim::{DropReason, Endpoint, Flight, Machine, NetworkPayload, World};
 
 use super::geometry::{Geometry, HALFWAY, RouteEnd};
 use crate::analysis::visitor::person_position;
@@ -173,7 +173,7 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
             }
         };
         let motion = if flight.held() { Motion::Held } else { Motion::Flying };
-        let cut = matches!(flight.lost, Some((_, DropReason::Cut))).then(|| geometry.cut(ends, &lane));
+        let cut = ends_at_cut(world, flight).then(|| geometry.cut(ends, &lane));
         // A delayed message is lost later than at half-time, and waits at the cut until then.
         let progress_max = if cut.is_some() { HALFWAY } else { 1.0 };
         let at = geometry.on_lane(ends, &lane, flight.progress(now).min(progress_max));
@@ -197,6 +197,12 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
             is_quiet: is_down(world, &flight.to),
         });
     }
+}
+
+/// A real node reports a loss only afterwards, so the link counts too.
+fn ends_at_cut(world: &World, flight: &Flight) -> bool {
+    let (Endpoint::Node(from), Endpoint::Node(to)) = (&flight.from, &flight.to) else { return false };
+    matches!(flight.lost, Some((_, DropReason::Cut))) || world.network().is_cut(*from, *to)
 }
 
 /// Whether this is a crashed server. A real one from which nothing was ever heard may well run.

@@ -41,6 +41,8 @@ pub struct Animation {
     /// Whether a finger can touch the stage at any time.
     has_touch: bool,
     is_lesson: bool,
+    /// Whether a click goes through a flying message to the link below it.
+    passes_clicks: bool,
     /// The elements of the messages in flight, sorted by the messages' ids.
     shown: Vec<MessageElement>,
     /// Hidden elements, for reuse.
@@ -90,6 +92,7 @@ impl Animation {
         let geometry = &session.player.stage.geometry;
         let is_playing = session.player.is_playing();
         self.is_lesson = session.course.open().is_some();
+        self.passes_clicks = is_playing && session.may_cut_links();
         self.kept_clear = if is_playing { Vec::new() } else { crosses_and_crowns(&session.stage()) };
         self.begin_picture(geometry);
         if let Some(canvas) = &self.canvas
@@ -121,6 +124,7 @@ impl Animation {
         let Some(layer) = self.layer() else { return };
         self.assign_elements(&layer, flights, style_of);
         let _ = layer.class_list().toggle_with_force("moving", is_playing);
+        let _ = layer.class_list().toggle_with_force("passes-clicks", self.passes_clicks);
         let targets = self.targets(&layer);
         let mut placer = self.placer(geometry, is_playing);
         let scale = placer.scale;
@@ -148,8 +152,7 @@ impl Animation {
             // Update the element before the picture, because the sprite is painted from it.
             let is_selected = selected == Some(flight.id);
             let has_changed = update_element(shown, shape, flight.motion, is_selected);
-            if has_changed || !is_playing || is_selected || targets.must_move(slot, flight.motion, has_label)
-            {
+            if has_changed || !is_playing || is_selected || targets.must_move(slot, flight.motion) {
                 shown.place(at, scale);
             }
 
@@ -188,8 +191,7 @@ impl Animation {
 
     fn targets(&self, layer: &Element) -> Targets {
         Targets {
-            includes_all: self.parts.has(Part::Laboratory),
-            includes_labels: self.is_lesson && self.parts.has(Part::MessageActions),
+            includes_flying: self.parts.has(Part::MessageActions) && !self.passes_clicks,
             may_be_pressed: self.has_touch || layer.matches(".stage-svg:hover *").unwrap_or(true),
             due_batch: self.due_batch(),
         }
@@ -326,8 +328,7 @@ impl Animation {
 ///
 /// Moving an element makes the browser lay out and paint the page, so only these elements follow their pictures.
 struct Targets {
-    includes_all: bool,
-    includes_labels: bool,
+    includes_flying: bool,
     /// Whether a press can come at any moment. If not, the elements move in batches.
     may_be_pressed: bool,
     due_batch: Option<usize>,
@@ -335,8 +336,8 @@ struct Targets {
 
 impl Targets {
     /// Whether the element in this slot must follow its picture in this frame.
-    fn must_move(&self, slot: usize, motion: Motion, has_label: bool) -> bool {
-        let is_target = self.includes_all || (self.includes_labels && has_label) || motion != Motion::Flying;
+    fn must_move(&self, slot: usize, motion: Motion) -> bool {
+        let is_target = self.includes_flying || motion != Motion::Flying;
         is_target && (self.may_be_pressed || self.due_batch == Some(slot / BATCH))
     }
 }

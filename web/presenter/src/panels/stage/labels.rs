@@ -119,9 +119,9 @@ impl Labels {
     ) -> Option<Point> {
         let label = self.between_nodes(Rectangle { centre: flight.at, width, height }, flight.heading);
         let label = if moves {
-            self.free_place(label, flight.heading, &[]).unwrap_or_else(|| self.on_stage(label))
+            self.free_place(label, flight, &[]).unwrap_or_else(|| self.on_stage(label))
         } else {
-            self.free_place(label, flight.heading, &self.taken)?
+            self.free_place(label, flight, &self.taken)?
         };
         if self.is_narrow && self.is_under_client(&label) {
             return None;
@@ -140,11 +140,9 @@ impl Labels {
     /// Returns the centre of the mark of a message that stands still, and would never come out from under a badge.
     pub fn place_mark(&self, flight: &PlacedFlight, size: f64) -> Point {
         let mark = Rectangle { centre: flight.at, width: size, height: size };
-        let free = self.free_place(mark, flight.heading, &self.taken[..self.fixed]);
+        let free = self.free_place(mark, flight, &self.taken[..self.fixed]);
         // On a crowded stage, a mark under a badge does less harm than one over a cross.
-        free.or_else(|| self.free_place(mark, flight.heading, &[]))
-            .unwrap_or_else(|| self.on_stage(mark))
-            .centre
+        free.or_else(|| self.free_place(mark, flight, &[])).unwrap_or_else(|| self.on_stage(mark)).centre
     }
 
     /// Returns the centre of the arrow of a stopped message: ahead of it, or behind it if only that place is free.
@@ -179,13 +177,16 @@ impl Labels {
     }
 
     /// Returns the nearest place on the link, or else beside it, at which an area covers no kept area and none of these words.
-    fn free_place(&self, area: Rectangle, heading: Point, words: &[Rectangle]) -> Option<Rectangle> {
+    fn free_place(&self, area: Rectangle, flight: &PlacedFlight, words: &[Rectangle]) -> Option<Rectangle> {
+        let heading = flight.heading;
+        // A message that makes way for its cross must not seem to have passed it.
+        let directions: &[f64] = if flight.cut.is_some() { &[-STEP] } else { &[STEP, -STEP] };
         let clearance = self.clearance(&area).min(NODE_RADIUS);
         let sideways = Point { x: -heading.y, y: heading.x };
         for sidestep in SIDESTEPS {
             let start = area.centre.moved(sideways, sidestep);
             for steps in 0..=DETOUR_STEPS_MAX {
-                for step in [STEP, -STEP] {
+                for step in directions {
                     let moved = Rectangle { centre: start.moved(heading, step * f64::from(steps)), ..area };
                     let moved = self.on_stage(moved);
                     let is_free = !overlaps_any(&self.kept_clear, &moved) && !overlaps_any(words, &moved);

@@ -67,8 +67,7 @@ const DIAMOND_CORNER_CUT: f64 = 1.4;
 pub fn draw(shape: &MessageShape) -> String {
     let (reach, body) = sprite(shape);
     let hit_reach = (reach + HIT_MARGIN).max(HIT_RADIUS);
-    let hit_class = if matches!(shape, MessageShape::Pill { .. }) { "hit" } else { "hit wordless" };
-    let hit = capsule(hit_class, hit_reach, HIT_RADIUS);
+    let hit = capsule("hit", hit_reach, HIT_RADIUS);
     let hold = capsule("hold", hit_reach, HIT_RADIUS);
     format!(r#"<title></title>{hit}{hold}<g class="figure">{body}</g>{LOSS}"#)
 }
