@@ -86,16 +86,16 @@ pageTest("The link can be copied on a page without HTTPS", { open: false }, asyn
   assert.equal(await seed.inputValue(), link);
 });
 
-pageTest("The page does not scroll when a pressed button disappears", LOW_PHONE, async ({ page }) => {
+pageTest("The page does not scroll when a pressed button is disabled", LOW_PHONE, async ({ page }) => {
   await pause(page);
   await page.locator('[data-link="node-1:node-2"]').dispatchEvent("click");
   const heal = page.getByRole("button", { name: "Heal all" });
   await eventually(page, "a link is cut", () => document.querySelector("[data-link][data-cut='true']"));
   // Healing shortens the page, which would move a window that is near its end.
-  await heal.evaluate((button) => button.scrollIntoView({ block: "center" }));
+  await page.evaluate(() => scrollTo(0, 150));
   const before = await page.evaluate(() => scrollY);
   assert.ok(before > 100);
-  await heal.dispatchEvent("click");
+  await heal.click();
   await eventually(page, "the stage has the focus", () => document.activeElement.matches(".stage-svg"));
   assert.equal(await page.evaluate(() => scrollY), before);
 });

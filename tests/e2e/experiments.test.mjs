@@ -26,6 +26,7 @@ function holdTimers() {
 /** Does all experiments, and presses twice wherever one button follows another at once. */
 async function followCard(page, press) {
   const card = page.locator(".experiment");
+  const step = card.locator(".experiment-step");
   const isPhone = page.viewportSize().width < 400;
   const drawer = page.getByRole("button", { name: "More controls" });
   if (isPhone) await drawer.tap();
@@ -40,15 +41,15 @@ async function followCard(page, press) {
   for (const dot of dots) {
     const tick = dot.and(card.locator(".done"));
     for (;;) {
-      await tick.or(card.getByRole("button")).first().waitFor({ state: "attached" });
+      await tick.or(step.getByRole("button")).first().waitFor({ state: "attached" });
       if (await tick.count()) break;
-      pressed.push(await card.getByRole("button").textContent());
-      const button = card.getByRole("button", { name: pressed.at(-1), exact: true });
-      await button.and(card.getByRole("button", { disabled: false })).waitFor();
+      pressed.push(await step.getByRole("button").textContent());
+      const button = step.getByRole("button", { name: pressed.at(-1), exact: true });
+      await button.and(step.getByRole("button", { disabled: false })).waitFor();
       await page.evaluate(() => (window.holdsTimers = true));
       await press(button, false);
       await button.waitFor({ state: "detached" });
-      if (["Keep two on", "Split it"].includes(pressed.at(-1))) await press(card.getByRole("button"), true);
+      if (["Keep two on", "Split it"].includes(pressed.at(-1))) await press(step.getByRole("button"), true);
       await page.evaluate(() => (window.holdsTimers = false));
     }
     results.add(await card.locator(".experiment-success", { hasText: "✓" }).textContent());
@@ -60,6 +61,6 @@ async function followCard(page, press) {
   assert.equal(results.size, dots.length, `each experiment has its own result: ${[...results]}`);
   await assertSafe(page);
   assert.equal(await page.locator(".experiment-count").textContent(), `All ${dots.length} done`);
-  await card.getByRole("button", { name: "To the course" }).click();
+  await step.getByRole("button", { name: "To the course" }).click();
   await viewIs(page, "learn");
 }

@@ -76,11 +76,11 @@ for (const viewport of [LAPTOP, PHONE]) {
   });
 }
 
-pageTest("The laboratory opens with at most 24 controls beside its tabs, and its diagram can fill the window", { viewport: LAPTOP, fragment: "#s=default&t=320000" }, async ({ page }) => {
+pageTest("The laboratory opens with at most 25 controls beside its tabs, and its diagram can fill the window", { viewport: LAPTOP, fragment: "#s=default&t=320000" }, async ({ page }) => {
   const controls = await page
     .locator("button, a, input, select, [role=slider]")
     .evaluateAll((all) => all.filter((it) => it.checkVisibility() && !it.closest(".ring, .term, .side, .notice")).map((it) => it.ariaLabel ?? it.textContent));
-  assert.ok(controls.length <= 24, controls.join(", "));
+  assert.ok(controls.length <= 25, controls.join(", "));
   await page.getByRole("tab", { name: "Diagram" }).click();
   await page.getByRole("button", { name: "Make it large" }).click();
   const { width, height } = await page.locator("[data-diagram]").boundingBox();

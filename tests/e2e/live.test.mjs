@@ -158,6 +158,7 @@ liveTest("A link that is cut in the page is cut between the real processes", asy
   await cutIs(page, name, others[0], true);
   const next = await leader(page, { term: term + 1, not: [name] });
   await clickLane(page, name, next.name);
+  await cutIs(page, name, next.name, false);
   await clickLane(page, next.name, name);
   await becomes(page, name, { role: "follower", term: next.term });
 });

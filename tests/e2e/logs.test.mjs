@@ -93,22 +93,15 @@ pageTest("The entry under the mouse stays in place while the logs grow, until th
 });
 
 for (const [screen, options, view] of [["Play", LAPTOP, "play"], ["the laboratory", LAPTOP, "laboratory"], ["a phone", PHONE, "play"]]) {
-  pageTest(`Compared entries move no row in ${screen}`, { ...options, fragment: `#s=replicate_fast_backtrack&t=1066000&view=${view}` }, async ({ page }) => {
-    await page.locator(".folded .log-below").first().waitFor();
-    const places = () => page.locator(".log-row > :is(.log-name, .fold)").evaluateAll((cells) => cells.map((cell) => cell.getBoundingClientRect().toJSON()));
+  pageTest(`Removed entries cover no entry and move no row in ${screen}`, { ...options, fragment: `#s=replicate_fast_backtrack&t=1066000&view=${view}` }, async ({ page }) => {
+    const line = page.locator(".log-removal");
+    await line.filter({ hasText: "node-0 removed at 2–55" }).waitFor();
     await frame(page);
-    const withCompared = await places();
-    await page.locator(".log-below").evaluateAll((lines) => {
-      for (const line of lines) {
-        line.parentElement.classList.remove("has-compared");
-        line.remove();
-      }
-    });
-    for (const [position, { x, y }] of (await places()).entries()) {
-      assert.equal(y, withCompared[position].y);
-      // Their words may widen a column a little.
-      assert.ok(Math.abs(x - withCompared[position].x) < 10);
-    }
+    const [logs, withEntries] = [await page.locator(".log-scroll").boundingBox(), await line.boundingBox()];
+    assert.ok(withEntries.y >= logs.y + logs.height - 1);
+    assert.equal(await page.locator('.log-scroll [data-look="removed"]').count(), 0);
+    await line.evaluate((line) => line.replaceChildren());
+    assert.deepEqual(await line.boundingBox(), withEntries);
   });
 }
 

@@ -3,6 +3,7 @@
 use leptos::mount::mount_to_body;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
+use mini_raft_presenter::graphics::sizes::CSS_VARIABLES;
 use mini_raft_presenter::links::fragment;
 use mini_raft_presenter::msg::{Embedding, Msg, PageView, Projector, Selection};
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
@@ -20,6 +21,7 @@ use crate::panels::connecting::Connecting;
 use crate::panels::counterexample::Counterexample;
 use crate::panels::course::{Course, CourseStart, LearnButton};
 use crate::panels::drawers::{DrawerButtons, OpenDrawer};
+use crate::panels::experiment::ExperimentsButton;
 use crate::panels::faq::{Faq, StoryButtons, TakeOverButton};
 use crate::panels::handout::Handout;
 use crate::panels::help::Help;
@@ -37,11 +39,12 @@ use crate::panels::share::Share;
 use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
 use crate::panels::speech::Speech;
-use crate::panels::stage::{Footer, Stage};
+use crate::panels::stage::{ClusterActions, Footer, Stage};
 use crate::panels::state_machines::{RequestForm, ServerData};
 use crate::panels::timeline::Timeline;
 use crate::panels::top_bar::TopBar;
 use crate::panels::typed_logs::TypedLogs;
+use crate::state::preferences::has_closed_experiments;
 use crate::state::{
     Dialogs, Dispatcher, LanguageChoice, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress,
     remembered_view, set_root_attribute, use_dialogs, use_dispatcher, use_run, use_shared,
@@ -72,6 +75,9 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         let view = view_of_address().unwrap_or_else(remembered_view);
         let run = RunHandle::new(PageSession::in_view(view, prefs.speed.get_untracked()));
         follow_layout(run, dispatcher);
+        if has_closed_experiments() {
+            run.update(|session| session.update(Msg::ShowExperiments(false)));
+        }
         if let Some(watch) = connection.connect_msg()
             && !address_names_a_run()
         {
@@ -94,6 +100,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         if let Some(node) = tapped {
             dispatcher.select(Selection::Node(node));
         }
+        share_sizes();
         follow_screen();
         follow_title(run, view);
         browser::follow_focus();
@@ -153,6 +160,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             class:has-many-servers=move || has_many_servers.get()
             class:has-description=move || !description.read().is_empty()
             class:has-data=move || shared.has_data_table.get()
+            class:is-scaled=move || shared.has(Feature::ScaledLogs)
             data-panels=panels
             data-subject=subject
             data-message-log=move || shared.has(Feature::Findings).then_some("")
@@ -170,7 +178,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
                 <Playback/>
                 <DrawerButtons open=drawer/>
                 <Show when=move || shared.has(Feature::Moves) fallback=Timeline><Moves/></Show>
-                <Show when=move || shared.has(Feature::TeachByHand)><ByHandButton/></Show>
+                <Show when=move || shared.has(Feature::TeachByHand)><ExperimentsButton/><ByHandButton/></Show>
                 <Show when=move || shared.has(Feature::FullPageLink)><FullPage/></Show>
                 <Show when=move || shared.has(Feature::LearnButton)><LearnButton/></Show>
                 <Show when=move || shared.screen.get().narration == Narration::Story><StoryButtons/></Show>
@@ -210,21 +218,28 @@ fn Cards() -> impl IntoView {
 fn Run(description: Memo<String>) -> impl IntoView {
     let shared = use_shared();
     let is_laboratory = move || shared.shows(Part::Laboratory);
+    let description_height = RwSignal::new(0.0);
     let figure = use_run().view(Refresh::Event, figure);
     view! {
         <main class="run" class:has-answer=move || shared.faq_entry.read().is_some() && !is_laboratory() inert=move || figure.get() == Some(QuestionFigure::Logs)>
             // An embedded page may lack the top bar, which has the first heading.
             <Show when=move || shared.screen.get().embedding != Embedding::None><h1 class="for-screen-readers" translate="no">"Mini-Raft"</h1></Show>
             <Stage/>
-            <div class="words"><Narrator/><Intro description/></div>
-            <div class="beside" inert=move || figure.get().is_some()>
+            <div class="words"><Narrator/><Intro description height=description_height/></div>
+            <div
+                class="beside"
+                inert=move || figure.get().is_some()
+                style=("--column-font", move || format!("{}px", shared.column_font_px.get()))
+                style=("--description-height", move || format!("{}px", description_height.get()))
+            >
                 <Show when=is_laboratory fallback=LogsColumn>
                     <InEnglish><Logs/></InEnglish>
                     <Show when=move || shared.has(Feature::DataBelowLogs)><ServerData/></Show>
                     <Footer/>
                     <Show when=move || shared.has(Feature::Findings) fallback=Sidebar><MessageLogSide/></Show>
                 </Show>
-                <div class="requests">
+                <div class="requests" class:has-actions=move || shared.has(Feature::ActionRow)>
+                    <Show when=move || shared.has(Feature::ActionRow)><ClusterActions/></Show>
                     <Show when=move || shared.has(Feature::RequestForm)><RequestForm/></Show>
                     <Show when=move || !is_laboratory()><Checks/></Show>
                 </div>
@@ -245,6 +260,15 @@ fn Narrator() -> impl IntoView {
             <Show when=move || shared.has(Feature::Moves) fallback=MoveNote><MoveCaption/></Show>
         </Show>
         <Show when=move || narration.get() == Narration::Line><Line/></Show>
+    }
+}
+
+/// Gives the style sheets the sizes with which the presenter computes.
+fn share_sizes() {
+    let Some(body) = document().body() else { return };
+    for (name, size) in CSS_VARIABLES {
+        // This fails only for a style that is read-only.
+        let _ = web_sys::HtmlElement::style(&body).set_property(name, &size.to_string());
     }
 }
 
@@ -281,6 +305,10 @@ fn follow_layout(run: RunHandle, dispatcher: Dispatcher) {
     window_event_listener_untyped("hashchange", move |_| apply_layout(|msg| dispatcher.send(msg)));
 }
 
+/// The media query for a phone, upright or held sideways. A frame on a slide can be as small.
+const PHONE: &str =
+    "(max-width: 760px) and (orientation: portrait), (max-height: 560px) and (pointer: coarse)";
+
 fn apply_layout(send: impl Fn(Msg)) {
     let address = browser::fragment();
     let link = fragment::parse(&address).and_then(Result::ok).unwrap_or_default();
@@ -292,7 +320,8 @@ fn apply_layout(send: impl Fn(Msg)) {
         Embedding::Frame
     };
     send(Msg::SetEmbedding(embedding));
-    if link.projector {
+    // A teacher's link also reaches the phones of the students.
+    if link.projector && !browser::media_matches(PHONE) {
         send(Msg::SetProjector(Projector::On));
     }
     let panels = link.panels.map(|panels| panels.join(" ")).filter(|panels| !panels.is_empty());

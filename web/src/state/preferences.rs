@@ -201,6 +201,15 @@ pub fn remember_view(view: PageView) {
     store("view", view.name());
 }
 
+/// Whether the user has closed *Try this* on an earlier visit.
+pub fn has_closed_experiments() -> bool {
+    is_off("experiments")
+}
+
+pub fn remember_experiments(is_open: bool) {
+    store("experiments", if is_open { "on" } else { OFF });
+}
+
 /// Sets or removes an attribute of the root element, for the style sheets.
 pub fn set_root_attribute(name: &str, value: Option<&str>) {
     let Some(root) = document().document_element() else { return };

@@ -31,6 +31,8 @@ pub struct SharedViews {
     pub is_drawing: RwSignal<bool>,
     /// The areas of the stage that have words, for the animation.
     pub stage_words: StoredValue<Vec<Rectangle>>,
+    /// The font size that the logs have chosen for themselves and the data.
+    pub column_font_px: RwSignal<f64>,
     pub names: Memo<Names>,
     /// The moves of a run by hand.
     pub by_hand: Memo<ByHandView>,
@@ -111,6 +113,7 @@ impl SharedViews {
         SharedViews {
             scene: deduplicated(move || scene.get()),
             is_drawing: RwSignal::new(false),
+            column_font_px: RwSignal::default(),
             scenario: run.view_of(steps_key, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
             stage_words: StoredValue::default(),

@@ -34,6 +34,7 @@ pub mod news;
 mod open_news;
 pub mod poll;
 pub mod reads;
+pub(crate) mod removal;
 pub mod requests;
 pub mod role;
 pub(crate) mod series;

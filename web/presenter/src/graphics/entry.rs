@@ -57,8 +57,6 @@ pub struct EntryView {
     pub is_wrong: bool,
     /// A dark ring: voters compare it, because it is the last one of its log.
     pub is_decisive: bool,
-    /// Whether a compared or removed entry stands below it.
-    pub is_compared: bool,
     /// A ring in its colour: the server has just applied it. The value that it has changed gets the same.
     pub is_just_applied: bool,
     /// Whether its label is broken into [`two_lines`], which makes it narrower.
@@ -102,10 +100,6 @@ impl EntryView {
     fn class(&self) -> &'static str {
         if self.is_decisive {
             "entry decisive"
-        } else if self.is_compared && self.is_just_applied {
-            "entry is-compared just-applied"
-        } else if self.is_compared {
-            "entry is-compared"
         } else if self.is_just_applied {
             "entry just-applied"
         } else {

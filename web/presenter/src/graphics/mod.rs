@@ -5,5 +5,6 @@ pub mod node_state;
 pub mod path;
 pub mod plane;
 pub mod scale;
+pub mod sizes;
 pub mod term_colour;
 pub mod text_width;

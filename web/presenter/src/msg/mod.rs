@@ -98,6 +98,8 @@ pub enum Msg {
     SetProjector(Projector),
     ToggleProjector,
     SetEmbedding(Embedding),
+    /// Opens or closes the card *Try this*.
+    ShowExperiments(bool),
     /// Restarts the run with these settings: the texts of the form's fields in their order, and then the names of the rules
     /// to leave out.
     ApplySettings(Vec<String>),
@@ -140,6 +142,7 @@ impl Msg {
             | Msg::SetProjector(_)
             | Msg::ToggleProjector
             | Msg::SetEmbedding(_)
+            | Msg::ShowExperiments(_)
             | Msg::Warn(_)
             | Msg::LeaveLanguage
             | Msg::LanguageMissing

@@ -110,6 +110,8 @@ pub struct PageSession {
     chosen_view: PageView,
     projector: Projector,
     embedding: Embedding,
+    /// Whether *Try this* is open. `None` until somebody opens or closes it.
+    wants_experiments: Option<bool>,
 }
 
 impl PageSession {
@@ -137,6 +139,7 @@ impl PageSession {
             chosen_view: PageView::Laboratory,
             projector: Projector::Off,
             embedding: Embedding::None,
+            wants_experiments: None,
         }
     }
 
@@ -319,6 +322,7 @@ impl PageSession {
             Msg::ToggleProjector if self.projector == Projector::On => self.projector = Projector::Off,
             Msg::ToggleProjector => self.projector = Projector::On,
             Msg::SetEmbedding(embedding) => self.embedding = embedding,
+            Msg::ShowExperiments(is_open) => self.wants_experiments = Some(is_open),
             Msg::ApplySettings(typed) => self.settings.apply(typed, player, &mut self.course),
             Msg::Warn(problem) => player.notices.show(NoticeView::short(Tone::Bad, problem.get())),
             Msg::LeaveLanguage => player.notices.leave_language(),

@@ -2,13 +2,16 @@
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
+use mini_raft_presenter::msg::Msg;
 use mini_raft_presenter::panels::course::view::course_view;
-use mini_raft_presenter::panels::experiment::view::experiment_view;
+use mini_raft_presenter::panels::experiment::view::{experiment_view, has_experiments};
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 
 use super::course::use_open_lesson;
 use crate::browser;
-use crate::state::{Refresh, use_dispatcher, use_run};
+use crate::state::preferences::remember_experiments;
+use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
 
 /// How long the button ignores presses after one, in milliseconds. That is longer than a double click takes.
 const REST_MS: u32 = 700;
@@ -63,6 +66,7 @@ pub fn Experiment() -> impl IntoView {
                 <p class="experiment-count">{move || view.read().heading()}</p>
                 <p class="experiment-success">{move || success.get().map(|words| format!("✓ {words}"))}</p>
                 <p class="experiment-dots" aria-hidden="true">{(0..view.read_untracked().done.len()).map(dot).collect_view()}</p>
+                <button class="experiment-close" type="button" aria-label=t!("Close") on:click=move |_| show_card(false, dispatcher)>"✕"</button>
                 <div class="experiment-step">
                     <p>{sentence}</p>
                     <Show when=move || button.read().is_some()>
@@ -74,4 +78,25 @@ pub fn Experiment() -> impl IntoView {
             </section>
         </Show>
     }
+}
+
+/// Opens and closes the card, if the run has experiments.
+#[component]
+pub fn ExperimentsButton() -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
+    let has_card = use_run().steady_view(has_experiments);
+    let is_open = move || shared.has(Feature::Experiments);
+    view! {
+        <Show when=move || has_card.get()>
+            <button class="experiments-open" type="button" aria-expanded=move || is_open().to_string() on:click=move |_| show_card(!untrack(is_open), dispatcher)>
+                {t!("Try this …")}
+            </button>
+        </Show>
+    }
+}
+
+fn show_card(is_open: bool, dispatcher: Dispatcher) {
+    remember_experiments(is_open);
+    dispatcher.send(Msg::ShowExperiments(is_open));
 }

@@ -6,7 +6,7 @@ use mini_raft_presenter::panels::intro::links::{TextPart, parts};
 use mini_raft_presenter::session::Feature;
 
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::{InEnglish, explained};
+use crate::ui::{InEnglish, explained, watch_size};
 
 /// Returns the description to show. It is empty outside the laboratory, in free play, and if a card describes the run.
 pub fn use_description() -> Memo<String> {
@@ -22,13 +22,15 @@ pub fn use_description() -> Memo<String> {
     Memo::new(move |_| if is_wanted.get() { scenario.read().about.clone() } else { String::new() })
 }
 
-/// Shows the description. The laboratory always has its element, so that a screen reader announces a new one.
+/// Shows the description, and reports its height.
+/// The laboratory always has its element, so that a screen reader announces a new one.
 #[component]
-pub fn Intro(description: Memo<String>) -> impl IntoView {
+pub fn Intro(description: Memo<String>, height: RwSignal<f64>) -> impl IntoView {
+    let resized = move |_, pixels: f64| height.set(pixels);
     let shared = use_shared();
     view! {
         <Show when=move || shared.has(Feature::Description)>
-            <div class="hint" lang="en" role="status" tabindex=move || (!description.read().is_empty()).then_some("0")>
+            <div class="hint" lang="en" role="status" use:watch_size=resized tabindex=move || (!description.read().is_empty()).then_some("0")>
                 <InEnglish>{move || view! { <WithMoments text=description.get()/> }}</InEnglish>
             </div>
         </Show>

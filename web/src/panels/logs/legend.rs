@@ -26,7 +26,7 @@ pub(super) fn Legend(view: Signal<LogView>) -> impl IntoView {
     let newest_term =
         move || view.read().rows.iter().filter_map(|row| row.cells.last()).map(|cell| cell.term).max();
     let hue = move || hue(newest_term().unwrap_or(1));
-    let has_no_conflict = move || !view.read().has_unequal_sign();
+    let has_no_conflict = move || !view.read().fit.columns.iter().any(|column| column.differs);
     let has_no_folds = move || !view.read().fit.columns.iter().any(|column| column.is_fold);
     let no_row_has = move |has: fn(&LogRow) -> bool| move || !view.read().rows.iter().any(has);
     let is_all_on_disk = no_row_has(|row| row.reach.durable < row.last);

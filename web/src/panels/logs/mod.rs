@@ -15,6 +15,7 @@ use mini_raft_presenter::panels::logs::cell::cell_id;
 use mini_raft_presenter::panels::logs::columns::Column;
 use mini_raft_presenter::panels::logs::focus::Focus;
 use mini_raft_presenter::panels::logs::picture::{PictureOptions, log_picture};
+use mini_raft_presenter::panels::logs::removal_line::RemovalLine;
 use mini_raft_presenter::panels::logs::stretches::{LogsVersion, stretches};
 use mini_raft_presenter::panels::logs::subject::are_logs_given;
 use mini_raft_presenter::panels::logs::view::LogView;
@@ -25,8 +26,9 @@ use self::controls::Controls;
 use self::legend::{Legend, ProofLegend};
 use self::row::{Row, equality_sign};
 use self::side_column::side_titles;
+use crate::browser;
 use crate::state::{Refresh, deduplicated, effect, use_run, use_shared};
-use crate::ui::{For, Term, around, sentence, watch_size};
+use crate::ui::{Entry, For, Term, around, sentence, watch_size};
 
 /// With more logs than this, the rows are lower on a phone.
 const FEW_LOGS_MAX: usize = 5;
@@ -36,6 +38,9 @@ pub fn Logs() -> impl IntoView {
     let shared = use_shared();
     let run = use_run();
     let width_px = RwSignal::new(0.0);
+    let height_px = RwSignal::new(page_height());
+    let listener = window_event_listener_untyped("resize", move |_| height_px.set(page_height()));
+    on_cleanup(move || listener.remove());
     let focus = RwSignal::new(Focus::default());
     let run_id = run.view(Refresh::Event, |session| session.run().id());
     effect(move || {
@@ -47,11 +52,25 @@ pub fn Logs() -> impl IntoView {
         let parts = shared.parts.get();
         let teaches_indexes = parts.has(Part::Indexes) && !parts.has(Part::Laboratory);
         let is_about_terms = teaches_indexes || shared.are_logs_the_subject.get() || are_logs_given(session);
-        let options = PictureOptions { width_px: width_px.get(), parts, is_about_terms, focus: focus.get() };
+        let options = PictureOptions {
+            width_px: width_px.get(),
+            height_px: height_px.get(),
+            parts,
+            is_about_terms,
+            focus: focus.get(),
+        };
         log_picture(session, &stretches.read(), &options)
     });
     let view = deduplicated(move || view.get());
+    let scale_px = Memo::new(move |_| view.read().scale_px.unwrap_or_default());
+    effect(move || shared.column_font_px.set(scale_px.get()));
     view! { <Picture view focus width_px/> }.into_any()
+}
+
+/// Returns the window's height. In an upright window, the stage and the caption take about a third of it.
+fn page_height() -> f64 {
+    let height = document().document_element().map_or(0.0, |root| f64::from(root.client_height()));
+    if browser::media_matches("(orientation: portrait)") { height * 2.0 / 3.0 } else { height }
 }
 
 /// Draws the logs, and reports their width and what the user looks at.
@@ -75,6 +94,7 @@ fn Picture(
         view.rows.get(node as usize)?.picture_at(index).map(|_| cell_id(node, index))
     };
     let remark = Memo::new(move |_| view.read().remark.clone());
+    let removal = Memo::new(move |_| view.read().removal.clone());
     let beside = Memo::new(move |_| view.read().beside.clone());
     let message = Memo::new(move |_| view.read().message);
     let nodes = move || view.read().rows.iter().map(|row| row.node).collect::<Vec<_>>();
@@ -131,6 +151,10 @@ fn Picture(
                     <For each=nodes key=|node| *node let:node><Row view beside fit message node controls/></For>
                 </div>
             </div>
+            // Screen readers get a removal from the news, and from the row of each log.
+            <div class="log-removal" aria-hidden="true" hidden=move || !shared.has(Feature::ScaledLogs)>
+                {move || removal.get().map(removal_line)}
+            </div>
             <Show when=move || focus.read().opened.is_some() && fit.read().is_folded>
                 <button class="fold-again" type="button" on:click=move |_| controls.close()>{t!("Fold again")}</button>
             </Show>
@@ -145,4 +169,9 @@ fn heading(column: Column) -> impl IntoView {
         view! { <span role="img" aria-label=t!("the logs differ") title=t!("the logs differ")>{equality_sign(false)}</span> }
     });
     view! { <span class="log-heading" class:differs=column.differs role="columnheader">{column.heading()}{sign}</span> }
+}
+
+fn removal_line(line: RemovalLine) -> impl IntoView {
+    let entries = line.entries.into_iter().map(|entry| view! { <Entry view=entry/> });
+    view! { <p><b>{sentence(line.who)}</b> " " {line.what}</p> {entries.collect_view()} }
 }

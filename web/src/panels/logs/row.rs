@@ -63,12 +63,20 @@ pub(super) fn Row(
         fit.column_at(index).filter(|column| !column.is_fold).map(|_| fit.line_before(index))
     };
     let line_after = move || fit.read().line_after(row.read().last).to_string();
-    // The entries that led to the selected event, or that the selected message is about.
+    let replaced = Memo::new(move |_| {
+        let view = view.read();
+        let line = view.removal.as_ref().filter(|line| line.removed_at.contains(&node))?;
+        Some((*line.indexes.start(), row.read().last.min(*line.indexes.end())))
+    });
+    // The entries that replace removed ones, that led to the selected event, or that the selected message is about.
     let frames = move || {
         let causes = shared.causes.read();
         let own = causes.entries.iter().filter(|(whose, ..)| *whose == node);
         let mut frames: Vec<AnyView> =
             own.filter_map(|(_, first, last)| frame("logs-lit", *first, *last, &fit.read())).collect();
+        if let Some((first, last)) = replaced.get() {
+            frames.extend(frame("replacing", first, last, &fit.read()));
+        }
         let MessageMarks { carried, previous } = message.get();
         if let Some(carried) = carried.filter(|carried| carried.node == node) {
             frames.extend(frame("carried", carried.first, carried.last, &fit.read()));

@@ -33,7 +33,8 @@ pub fn LogsColumn() -> impl IntoView {
     let has_large_lease = move || shared.scene.read().lease.as_ref().is_some_and(|lease| lease.is_large);
     view! {
         <aside class="logs-column" data-note=move || has_note.get() class:has-reason=has_reason class:has-lease=move || shared.scene.read().lease.is_some() class:has-large-lease=has_large_lease aria-label=t!("Logs and data")>
-            <Show when=move || shared.has(Feature::Introduction)><Headline/><Experiment/></Show>
+            <Show when=move || shared.has(Feature::Introduction)><Headline/></Show>
+            <Show when=move || shared.has(Feature::Experiments)><Experiment/></Show>
             {move || shared.faq_entry.get().map(|entry| view! { <Answer entry/> })}
             <Show when=move || shared.shows(Part::TimerSettings)><TimerSettings/></Show>
             <Logs/>
@@ -70,7 +71,7 @@ fn Headline() -> impl IntoView {
         }
     };
     view! {
-        <header class="headline" class:after-move=is_after_move>
+        <header class="headline" class:about-raft=move || shows_experiments.get() class:after-move=is_after_move>
             <Show when=move || shows_experiments.get() fallback=other_run>
                 <h2>{t!("Raft keeps five servers in agreement.")}</h2>
                 <p>{t!("It is the consensus algorithm inside etcd, Consul and CockroachDB.")}</p>

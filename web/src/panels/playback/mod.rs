@@ -30,8 +30,8 @@ pub fn Playback() -> impl IntoView {
     view! {
         <div class="playback" role="group" aria-label=t!("Playback")>
             <Steps clock/>
-            <Show when=move || shared.has(Feature::StartOver)><Restart/></Show>
             <Show when=move || shared.has(Feature::Undo)><Undo/></Show>
+            <Show when=move || shared.has(Feature::StartOver)><Restart/></Show>
             <Show when=move || shared.has(Feature::Moves)><Redo/></Show>
             <Speed/>
             <Show when=is_laboratory fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>

@@ -2,6 +2,7 @@
 
 mod animation;
 mod canvas;
+mod cluster_actions;
 mod footer;
 mod lanes;
 mod lasso;
@@ -36,6 +37,7 @@ use web_sys::Event;
 
 pub use self::animation::{Animation, movement};
 use self::canvas::CANVAS;
+pub use self::cluster_actions::ClusterActions;
 pub use self::footer::Footer;
 use self::lanes::Lanes;
 use self::lasso::Lasso;

@@ -408,10 +408,14 @@ fn every_statement_is_reached_and_is_true_and_fits() {
     let states = "Behind Candidate CandidateCutOff Copying Degraded Disconnected DisksLost FollowerCutOff \
                   LeaderCutOff LeaderPaused Leading NoLeader OldLeader PreCandidate Refused Rivals SplitVote \
                   TooFewRunning TooSlow Unanswered \
-                  Answering OldEntries PreCandidateCutOff PreVoteRefused Reading TooFewVotes";
+                  Answering PreCandidateCutOff PreVoteRefused Reading TooFewVotes";
     let news = "Read ChangeAsked Committed Crashed Cut Deposed Dropped Healed MembersCommitted Partitioned \
                 Paused Replaced Requested Resigned Restarted Resumed Retired SnapshotInstalled Transfer Wiped Won";
-    verdicts.assert_true_and_reached(&[("Shown", states), ("State", "Joint Recovering"), ("News", news)]);
+    verdicts.assert_true_and_reached(&[
+        ("Shown", states),
+        ("State", "Joint OldEntries Recovering"),
+        ("News", news),
+    ]);
 }
 
 #[test]

@@ -261,7 +261,7 @@ fn switch_on(machine: &Machine) -> ClusterMsg {
     if machine.status() == Status::Paused { ClusterMsg::Resume(node) } else { ClusterMsg::Restart(node) }
 }
 
-fn heal_first() -> Step {
+pub(super) fn heal_first() -> Step {
     heal(t!("This experiment starts with all links working."))
 }
 

@@ -2,8 +2,9 @@
 
 use mini_raft_core::sim::{Client, World};
 use mini_raft_course::experiments::{Experiment, SERVERS, acts_for_visitor};
+use mini_raft_sim::servers::has_broken_link;
 
-use super::steps::{Step, next_step, success};
+use super::steps::{Step, heal_first, next_step, success};
 use crate::msg::{ClusterMsg, Msg, PlaybackMsg};
 use crate::session::{Feature, PageSession};
 use crate::tr;
@@ -72,9 +73,15 @@ pub fn experiment_view(session: &PageSession) -> Option<ExperimentView> {
     Some(ExperimentView { done, next, success, step, is_untouched, are_logs_empty })
 }
 
+/// Whether the card could only ask the visitor to heal the links that they have cut themselves.
+pub fn is_in_the_way(session: &PageSession) -> bool {
+    has_broken_link(session.world())
+        && experiment_view(session).is_some_and(|card| card.step.sentence == heal_first().sentence)
+}
+
 /// Whether the card asks what will become of a write, which the visitor has yet to send.
 pub(crate) fn asks_about_write(session: &PageSession) -> bool {
-    if !session.screen().has(Feature::Introduction) {
+    if !session.screen().has(Feature::Experiments) {
         return false;
     }
     let Some((_, actions)) = experiment_view(session).and_then(|card| card.step.button) else { return false };

@@ -74,7 +74,7 @@ pub const TRY: &[Phrase] = &[
          click its dashed line to return to it, or compare the two."
     ),
     phrase!(
-        "Click a message and drop it, or a line and cut it. Click an entry of a log to see who has it, and why it \
+        "Click a line to cut it. Pause, and click a message to drop it. Click an entry of a log to see who has it, and why it \
          is not committed yet."
     ),
     phrase!(

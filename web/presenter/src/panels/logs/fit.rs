@@ -6,6 +6,7 @@ use super::side_column::total_width_em;
 use super::stretches::Stretch;
 use super::view::LogView;
 use crate::graphics::entry::{EntryView, two_lines};
+use crate::graphics::sizes::{LABEL_EM_MAX, LINE_EM_MAX, SELECTED_LABEL_EM_MAX, VOTE_FONT_EM};
 use crate::graphics::text_width::{regular_width, text_width};
 
 const NAME_EM: f64 = 5.4;
@@ -20,25 +21,18 @@ const CROWN_EM: f64 = 1.0;
 const GAP_EM: f64 = 0.4;
 /// What = or ≠ adds to a compared entry, whose font is smaller.
 const SIGN_EM: f64 = 0.6;
-/// The font of the votes, unless that is below [`TERM_PX_MIN`].
-const VOTE_FONT_EM: f64 = 0.8;
 /// The least room for a `next_index` in a run by hand, and the size of its font.
 const MARK_EM: f64 = 7.5;
 const MARK_FONT_EM: f64 = 0.68;
 /// The room after logs that have no such mark.
 const NO_MARK_EM: f64 = 1.0;
-/// The style sheets shorten longer labels. An entry with two lines has a limit for each, and wraps them
-/// while it is selected.
-const LABEL_EM_MAX: f64 = 12.5;
-const SELECTED_LABEL_EM_MAX: f64 = 18.0;
-const LINE_EM_MAX: f64 = 9.0;
 /// The margin, the border and the padding of an entry in folded logs.
 const FRAME_EM: f64 = 0.9;
 /// The estimate is too small for = and for digits in a wide font.
 const VALUE_WIDTH_FACTOR: f64 = 1.11;
-/// The font of folded logs grows with the width, within limits.
+/// In Learn and in lectures, the font of folded logs grows with the width, within limits.
 const FOLDED_WIDTH_EM: f64 = 42.0;
-const FOLDED_PX_MIN: f64 = 12.0;
+pub(super) const FOLDED_PX_MIN: f64 = 12.0;
 const FOLDED_PX_MAX: f64 = 17.0;
 /// The smallest fonts for labels and for terms, and for the labels of long logs.
 const LABEL_PX_MIN: f64 = 11.5;
@@ -176,7 +170,8 @@ pub(super) struct FoldedRoom {
 
 impl FoldedRoom {
     pub(super) fn new(view: &LogView, stretches: &[Stretch], width_px: f64) -> FoldedRoom {
-        let font_px = (width_px / FOLDED_WIDTH_EM).clamp(FOLDED_PX_MIN, FOLDED_PX_MAX).floor();
+        let font_px =
+            view.scale_px.unwrap_or((width_px / FOLDED_WIDTH_EM).clamp(FOLDED_PX_MIN, FOLDED_PX_MAX).floor());
         let mut snapshot: f64 = 0.0;
         for row in view.rows.iter().filter(|row| row.snapshot > 0) {
             let words = row.snapshot_words();

@@ -16,7 +16,7 @@ use super::stretches::{LogsVersion, Search, stretches, stretches_of};
 use super::view::LogView;
 use crate::graphics::entry::Mark;
 use crate::msg::PlaybackMsg;
-use crate::session::{EXAMPLE_LOG, PageSession};
+use crate::session::{EXAMPLE_LOG, Feature, PageSession};
 use crate::test_support::opened;
 use crate::test_support::random_runs::{FRAMES, RandomRun, playing, seeds};
 
@@ -30,7 +30,7 @@ fn focused(session: &PageSession, width_px: f64, focus: Focus) -> LogView {
     log_picture(
         session,
         &stretches(session),
-        &PictureOptions { width_px, parts, is_about_terms: false, focus },
+        &PictureOptions { width_px, height_px: 0.0, parts, is_about_terms: false, focus },
     )
 }
 
@@ -63,7 +63,12 @@ fn assert_true(session: &PageSession, view: &LogView) -> usize {
             (column.first..=column.last).all(|index| comparisons(session, &logs, index) == at_first),
             "{place}"
         );
-        assert_eq!(column.differs, view.fit.is_folded && at_first.contains(&Some(false)), "{place}");
+        assert_eq!(
+            column.differs,
+            (view.fit.is_folded || session.screen().has(Feature::ConflictSigns))
+                && at_first.contains(&Some(false)),
+            "{place}"
+        );
         for (node, machine) in session.world().machines().iter().enumerate() {
             let terms =
                 (column.first..=column.last).filter_map(|index| Some(logs[node].get(Index(index))?.term.0));
@@ -196,11 +201,10 @@ fn all_fifty_entries_are_seen_to_differ_and_to_go() {
     assert!(!first.is_fold && view.rows[0].last - first.first + 1 == 50, "{}", headings(&view));
 
     let view = picture(&opened("#s=replicate_fast_backtrack&t=1066000"), PHONE_PX);
-    let removed = view.notes[0].below.iter().filter(|other| other.entry.mark == Mark::Removed);
+    let removed = view.removal.expect("node-0 has just removed them");
     // Clients have added some more meanwhile.
     let last = picture(&opened("#s=replicate_fast_backtrack&t=1064000"), PHONE_PX).rows[0].last;
-    let removed: Vec<u64> = removed.flat_map(|other| other.indexes.clone()).collect();
-    assert_eq!(removed, (first.first..=last).collect::<Vec<_>>());
+    assert_eq!((removed.removed_at, removed.indexes), (vec![0], first.first..=last));
 }
 
 /// node-0 leads, and gets a write every 50 ms from 200 ms on. The last of 100 is a conditional one.
@@ -254,21 +258,26 @@ fn a_conflict_stays_marked_when_the_right_entries_are_in_a_snapshot() {
 }
 
 #[test]
-fn removed_entries_stay_in_their_columns() {
+fn removed_entries_are_spelled_out_for_a_while_and_their_columns_stay() {
     let mut session = two_leaders_until(1_900, 0);
     let before = picture(&session, 1.5 * LAPTOP_PX);
     assert_eq!(differing_indexes(&before), [6, 7]);
     let removal = (2_000..2_500).find_map(|at_ms| {
         session.update(PlaybackMsg::RunTo { at_us: at_ms * 1_000 });
         let view = picture(&session, 1.5 * LAPTOP_PX);
-        view.notes[0].below.iter().any(|other| other.entry.mark == Mark::Removed).then_some(view)
+        view.removal.as_ref().is_some_and(|line| line.removed_at == [0]).then_some(view)
     });
     let removal = removal.expect("node-0 removes its entries");
-    let up_to_conflict = |view: &LogView| -> Vec<(u64, f64)> {
+    let up_to_conflict = |view: &LogView| -> Vec<u64> {
         let columns = view.fit.columns.iter().filter(|column| column.first <= 7);
-        columns.map(|column| (column.last, column.width_em)).collect()
+        columns.map(|column| column.last).collect()
     };
     assert_eq!(up_to_conflict(&removal), up_to_conflict(&before));
+    let line = removal.removal.expect("it was found by that");
+    assert_eq!((&*line.who, &*line.what), ("node-0", "removed at 6–7"));
+    assert_eq!(line.entries.iter().filter(|entry| entry.label.contains(" = ")).count(), 2);
+    session.update(PlaybackMsg::RunTo { at_us: session.run().now().0 + 600_000 });
+    assert_eq!(picture(&session, LAPTOP_PX).removal, None);
 }
 
 #[test]

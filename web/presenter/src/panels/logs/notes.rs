@@ -68,7 +68,6 @@ impl LogNote {
     pub fn mark(&self, LogCellView { entry, picture, .. }: &mut LogCellView) {
         picture.is_wrong = self.wrong == Some(entry.index);
         picture.is_decisive = self.decisive == Some(entry.index);
-        picture.is_compared = self.below.iter().any(|other| other.indexes.contains(&entry.index));
         picture.is_skipped = self.skipped.contains(&entry.index);
     }
 
@@ -279,7 +278,7 @@ fn agreeing(analysis: Analysis, id: EntryId) -> Compared {
 
 /// Returns the entry that was removed at this index. `old` is `None` if the page no longer remembers it. The server has
 /// compared only the `first` of the entries that it removed.
-fn removed(world: &World, index: u64, old: Option<&Entry>, first: EntryId) -> Compared {
+pub(super) fn removed(world: &World, index: u64, old: Option<&Entry>, first: EntryId) -> Compared {
     let is_first = index == first.index.0;
     let term = match old {
         Some(old) => old.term.0,
@@ -293,7 +292,7 @@ fn removed(world: &World, index: u64, old: Option<&Entry>, first: EntryId) -> Co
     }
 }
 
-fn removed_block(first: u64, last: u64) -> Compared {
+pub(super) fn removed_block(first: u64, last: u64) -> Compared {
     let label = format!("×{}", last - first + 1).into();
     Compared {
         indexes: first..=last,

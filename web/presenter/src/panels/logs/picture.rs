@@ -12,6 +12,8 @@ use super::fit::{FoldedRoom, fit, two_line_width};
 use super::focus::Focus;
 use super::message_marks::MessageMarks;
 use super::notes::LogNote;
+use super::removal_line::removal_line;
+use super::scale::scale_px;
 use super::stretches::Stretch;
 use super::view::{LogView, labelled_log_view};
 use crate::analysis::data::{has_only_term, op_of};
@@ -36,6 +38,8 @@ type Label = fn(&Payload) -> String;
 pub struct PictureOptions {
     /// 0 while the logs are hidden.
     pub width_px: f64,
+    /// The height of the page, less a stage above the logs.
+    pub height_px: f64,
     pub parts: Parts,
     /// Whether the terms matter more than the labels, as in Figure 7.
     pub is_about_terms: bool,
@@ -62,10 +66,29 @@ pub fn log_picture(session: &PageSession, stretches: &[Stretch], options: &Pictu
     // Fold logs that begin before the recent indexes or are too wide, or whose columns must stay put under the mouse.
     let is_hidden = options.width_px == 0.0 || !options.parts.has(Part::Logs);
     let is_whole = view.built.0 == view.first && !view.fit.needs_folds && options.focus.held.is_empty();
-    if !is_hidden && !is_whole {
+    // In a free run, entries always have two lines. They would otherwise switch whenever the votes come and go.
+    let has_two_lines = view.scale_px.is_some();
+    if !is_hidden && (!is_whole || has_two_lines) {
         fold(&mut view, session, stretches, options, labels[labels.len() - 1]);
+    } else if session.screen().has(Feature::ConflictSigns) {
+        for column in &mut view.fit.columns {
+            column.differs = stretches
+                .iter()
+                .any(|stretch| stretch.differs && (stretch.first..=stretch.last).contains(&column.first));
+        }
     }
     view
+}
+
+/// Chooses the size, and gathers what stands below the single logs in one line.
+fn scale(view: &mut LogView, session: &PageSession, options: &PictureOptions) {
+    let font_px = scale_px(session, options.width_px, options.height_px);
+    view.scale_px = Some(font_px);
+    view.removal = removal_line(session.analysis(), &view.notes, options.width_px / font_px);
+    view.built.1 = view.last;
+    for note in &mut view.notes {
+        note.below.clear();
+    }
 }
 
 /// Returns the ways to word an entry, the longest first. A run about sessions compares its first request with its last
@@ -104,6 +127,9 @@ fn whole_picture(session: &PageSession, options: &PictureOptions, label: Label) 
     if let Some((node, index)) = view.selected {
         add_cells(&mut view, session, index, label);
         show_condition(&mut view, session, node, index);
+    }
+    if session.screen().has(Feature::ScaledLogs) {
+        scale(&mut view, session, options);
     }
     view.fit = fit(&view, options.width_px, options.is_about_terms && options.parts.has(Part::Terms));
     view
@@ -187,14 +213,15 @@ fn priorities(view: &LogView, session: &PageSession, stretches: &[Stretch], focu
         wanted.push((conflict.first..=conflict.last).take(CONFLICT_ENTRIES).collect());
     }
     wanted.extend(view.notes.iter().map(removed_indexes));
-    for note in &view.notes {
-        // The entry that matched stands before the removed ones. Unfolding it would shift them during the removal.
-        if removed_indexes(note).is_empty() || !session.screen().is_free_run() {
-            wanted.push(compared_indexes(note));
-        }
+    wanted.extend(view.notes.iter().map(compared_indexes));
+    let mut boundaries = view.message.boundaries();
+    if let Some(line) = &view.removal {
+        // The frame around the new entries must not end inside a fold.
+        boundaries.extend([*line.indexes.start(), line.indexes.end() + 1]);
+        wanted.push(line.indexes.clone().take(CONFLICT_ENTRIES).collect());
     }
     wanted.push((view.built.0..=view.last).rev().collect());
-    Priorities { held: focus.held.clone(), boundaries: view.message.boundaries(), required, wanted }
+    Priorities { held: focus.held.clone(), boundaries, required, wanted }
 }
 
 fn removed_indexes(note: &LogNote) -> Vec<u64> {

@@ -13,6 +13,7 @@ use super::fit::Fit;
 use super::message_marks::MessageMarks;
 use super::notes::{LogNote, log_notes, mark_skipped, note, remark};
 use super::reason::mark_reason;
+use super::removal_line::RemovalLine;
 use super::side_column::{SideColumn, side_columns};
 use crate::analysis::crash::crash_loss;
 use crate::analysis::logs::LogNews;
@@ -31,6 +32,10 @@ pub struct LogView {
     pub last: u64,
     /// The columns. Only [`log_picture`](super::picture::log_picture) chooses them.
     pub fit: Fit,
+    /// In a free run, the font size of the logs and the data.
+    pub scale_px: Option<f64>,
+    /// What its line below the logs shows.
+    pub removal: Option<RemovalLine>,
     /// The first and the last of the recent indexes, of which the rows have every entry.
     pub built: (u64, u64),
     /// The leader whose knowledge of the other logs is shown: the selected one, or else the one with the highest term.
@@ -63,15 +68,6 @@ pub struct LogView {
     pub widest_name: String,
     /// In a message log, at the moment of a finding: the index that it is about.
     pub at_issue: Option<u64>,
-}
-
-impl LogView {
-    /// Whether the legend must explain ≠. At a compared entry, a remark may do that instead.
-    pub fn has_unequal_sign(&self) -> bool {
-        let is_at_entry =
-            self.notes.iter().flat_map(|note| &note.below).any(|other| other.agrees == Some(false));
-        self.fit.columns.iter().any(|column| column.differs) || (is_at_entry && self.remark.is_empty())
-    }
 }
 
 /// Builds the logs of a run or a message log, with the entries of the last `count` indexes.

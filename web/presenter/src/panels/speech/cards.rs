@@ -46,7 +46,7 @@ impl Cards {
             cards.shows_everything = lesson.shows_everything == Some(true);
             cards.heading = lesson.title;
             cards.page = Some((lesson.link, lesson.at));
-        } else if session.screen().has(Feature::Introduction)
+        } else if session.screen().has(Feature::Experiments)
             && let Some(experiment) = experiment_view(session)
         {
             cards.can_wait = experiment.step.button.is_none() && experiment.success.is_none();

@@ -250,6 +250,19 @@ mod tests {
     }
 
     #[test]
+    fn a_message_makes_way_for_its_cross_without_passing_it() {
+        let geometry = Geometry::new(846.0, 540.0, 5);
+        let sender = geometry.node(1);
+        for to in [0, 2, 3, 4] {
+            let mut flight = flight(&geometry, to, 0.5);
+            flight.cut = Some(flight.at);
+            let mut labels = Labels::new(&geometry, Vec::new());
+            labels.keep_clear(&[Rectangle { centre: flight.at, width: CROSS_SIZE, height: CROSS_SIZE }]);
+            assert!(labels.place_mark(&flight, 10.0).distance(sender) < flight.at.distance(sender), "{to}");
+        }
+    }
+
+    #[test]
     fn a_label_covers_no_node_and_no_power_button_on_its_way() {
         let geometry = Geometry::new(846.0, 540.0, 5);
         for to in [0, 2, 3, 4] {

@@ -12,6 +12,7 @@ use super::view::KEYS_MAX;
 use crate::analysis::Analysis;
 use crate::analysis::applied::JustApplied;
 use crate::analysis::data::{Agreement, value};
+use crate::graphics::sizes::MARK_SCALE;
 use crate::graphics::text_width::{regular_width, text_width};
 use crate::session::PageSession;
 use crate::text::short_index;
@@ -25,8 +26,6 @@ const KEY_WIDTH_MIN: f64 = 5.4;
 const KEY_WIDTH_MAX: f64 = 9.5;
 /// No column has room for more characters.
 const CHARACTERS_MAX: usize = 60;
-/// The size of a mark's font, as in `style/state_machines.css`.
-const MARK_SCALE: f64 = 0.85;
 /// The share of its width that a value needs beside a mark, where it is not bold.
 const MARKED_SCALE: f64 = 0.9;
 

@@ -7,6 +7,7 @@ use mini_raft_core::sim::command::{LinkTargets, MessageFilter, NetworkChange, Ti
 use mini_raft_core::sim::{Command, Target, World};
 use mini_raft_core::time::Micros;
 use mini_raft_sim::servers;
+use mini_raft_sim::servers::running;
 
 use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate, YOU};
 use crate::{t, text, trn};
@@ -66,10 +67,12 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
             }]
         }
         ClusterMsg::Request { ref op, to, once } => {
-            // Without a leader, a client asks any node, and retries.
+            // Without a leader, a client asks any node that runs, and retries.
             let to = match to {
                 Some(node) => target(node),
-                None if world.leader().is_none() => target(0),
+                None if world.leader().is_none() => {
+                    target(running(world).next().map_or(0, |node| node.id().0))
+                }
                 None => Target::Leader,
             };
             vec![Command::Request { client: ClientId::new(YOU), op: op.clone(), to, once }]

@@ -12,6 +12,9 @@ use mini_raft_course::parts::{Part, Parts};
 use super::PageSession;
 use crate::msg::{Embedding, PageView, Projector, Selection};
 
+/// A run that begins with a longer log is a figure.
+const GIVEN_ENTRIES_MAX: usize = 6;
+
 /// What the page shows now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Screen {
@@ -23,6 +26,9 @@ pub struct Screen {
     /// The panels, marks and actions that lessons introduce one by one. For the others, see [`Screen::has`].
     pub parts: Parts,
     pub narration: Narration,
+    pub(crate) are_experiments_open: bool,
+    /// Whether the run is like Figure 7, whose point is to see all logs whole, and the repair of each.
+    pub(crate) is_figure: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,8 +75,16 @@ pub enum Feature {
     LanguageOffer,
     /// The card with which Learn begins. Other views may have the card of a counterexample there.
     CourseStart,
-    /// The headline and the experiments.
+    /// The headline, and the values that the form suggests.
     Introduction,
+    /// The card *Try this*, if the run has experiments.
+    Experiments,
+    /// Logs and data grow with the window, and what is removed stands in one line below the logs.
+    ScaledLogs,
+    /// ≠ stands above a conflict even if the logs are not folded.
+    ConflictSigns,
+    /// The actions on the whole cluster have a fixed row above the form.
+    ActionRow,
     /// The description of the scenario.
     Description,
     /// The fields of the selected message, in place of the inspector.
@@ -111,6 +125,10 @@ impl Screen {
             // A lecturer goes from one scenario to the next.
             Feature::ScenarioMenu => has_all_panels || (is_play && self.is_on_projector),
             Feature::LanguageOffer => !is_embedded,
+            Feature::Experiments => is_play && self.are_experiments_open,
+            Feature::ScaledLogs => !is_learn && !self.is_figure && self.narration == Narration::Caption,
+            Feature::ConflictSigns => !is_learn && !is_log,
+            Feature::ActionRow => !is_learn && !is_embedded && !is_log,
             Feature::CourseStart => is_learn,
             Feature::Introduction
             | Feature::MessageDetails
@@ -128,7 +146,13 @@ impl Screen {
             Feature::Moves => is_by_hand && !has_all_panels,
             Feature::LectureControls => is_by_hand && is_play,
             Feature::StepButtons => has_all_panels || self.is_on_projector,
-            Feature::Undo => !is_log && (has_all_panels || self.is_on_projector || self.is_lecture()),
+            Feature::Undo => {
+                !is_log
+                    && (self.has(Feature::ActionRow)
+                        || has_all_panels
+                        || self.is_on_projector
+                        || self.is_lecture())
+            }
             Feature::TeachByHand => is_play && !is_by_hand && !is_embedded,
             Feature::FullPageLink => is_embedded,
         }
@@ -165,6 +189,14 @@ impl PageSession {
             embedding: self.embedding,
             parts: parts::shown_parts(self, view, is_on_projector),
             narration: self.narration(view, run),
+            is_figure: self
+                .world()
+                .setup()
+                .initial
+                .disks
+                .values()
+                .any(|disk| disk.log.len() > GIVEN_ENTRIES_MAX),
+            are_experiments_open: self.wants_experiments.unwrap_or(!is_on_projector),
         }
     }
 

@@ -19,7 +19,7 @@ const FEATURES: [Feature; 7] = [
 
 /// Each line has a run, the chosen view, and where the page is. Then follow the shown view, the narrator and the parts.
 const TABLE: &str = "
-    free      play       window    | Play Caption Timers Cuts Introduction TeachByHand
+    free      play       window    | Play Caption Timers Cuts Introduction Undo TeachByHand
     free      play       projector | Play Caption Timers Cuts WhatIf ScenarioMenu Introduction Undo TeachByHand
     free      play       frame     | Play Caption Timers Cuts Introduction FullPageLink
     free      learn      window    | Learn Notes Timers Cuts
@@ -35,24 +35,24 @@ const TABLE: &str = "
     lecture   laboratory window    | Laboratory Move Timers Cuts Indexes WhatIf Laboratory ScenarioMenu Undo
     lecture   laboratory projector | Play Move Cuts WhatIf ScenarioMenu Introduction Moves Undo
     let-run   play       window    | Play Caption Timers Cuts Introduction Undo TeachByHand
-    broken    play       window    | Play Notes Timers Cuts Introduction TeachByHand
+    broken    play       window    | Play Notes Timers Cuts Introduction Undo TeachByHand
     broken    laboratory window    | Laboratory Notes Timers Cuts Indexes WhatIf Laboratory ScenarioMenu Undo
     broken    laboratory projector | Play Notes Timers Cuts WhatIf ScenarioMenu Introduction Undo TeachByHand
     lesson    learn      window    | Learn Card
     lesson    learn      projector | Learn Card Undo
     lesson    learn      frame     | Learn Card FullPageLink
-    lesson    play       window    | Play Caption Timers Cuts Introduction TeachByHand
+    lesson    play       window    | Play Caption Timers Cuts Introduction Undo TeachByHand
     answer    learn      window    | Learn Story Timers Cuts Indexes
     answer    learn      projector | Learn Story Timers Cuts Indexes Undo
     answer    learn      frame     | Learn Story Timers Cuts Indexes FullPageLink
-    answer    play       window    | Play Caption Timers Cuts Introduction TeachByHand
+    answer    play       window    | Play Caption Timers Cuts Introduction Undo TeachByHand
     answer    laboratory window    | Laboratory Caption Timers Cuts Indexes WhatIf Laboratory ScenarioMenu Undo
-    recording play       window    | Play Caption Timers Cuts Introduction TeachByHand
+    recording play       window    | Play Caption Timers Cuts Introduction Undo TeachByHand
     recording laboratory window    | Laboratory Caption Timers Cuts Indexes WhatIf Laboratory ScenarioMenu Undo
     messages  laboratory window    | Laboratory Line Indexes Laboratory ScenarioMenu Findings
     messages  laboratory projector | Laboratory Line Indexes Laboratory ScenarioMenu Findings
     messages  laboratory frame     | Laboratory Line Indexes Laboratory ScenarioMenu Findings FullPageLink
-    messages  play       window    | Play Caption Timers Cuts Introduction TeachByHand";
+    messages  play       window    | Play Caption Timers Cuts Introduction Undo TeachByHand";
 
 fn with_run(name: &str) -> PageSession {
     let mut session = match name {

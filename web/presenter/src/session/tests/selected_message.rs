@@ -41,8 +41,13 @@ fn select(session: &mut PageSession, start: &str) -> (u64, Message) {
 }
 
 fn logs(session: &PageSession, width_px: f64) -> LogView {
-    let options =
-        PictureOptions { width_px, parts: Parts::ALL, is_about_terms: false, focus: Focus::default() };
+    let options = PictureOptions {
+        width_px,
+        height_px: 0.0,
+        parts: Parts::ALL,
+        is_about_terms: false,
+        focus: Focus::default(),
+    };
     log_picture(session, &stretches(session), &options)
 }
 

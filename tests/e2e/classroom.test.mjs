@@ -1,0 +1,102 @@
+// A demonstration in Play, with real clicks and taps at coordinates.
+
+import assert from "node:assert/strict";
+
+import { eventually, pageTest } from "./harness.mjs";
+import { becomes, cutIs, frame, holds, isInSight, leader, NODES, pause, play, pointOnLane, send, speed } from "./page-actions.mjs";
+
+const LAPTOP = { viewport: { width: 1366, height: 650 } };
+const HALL = { viewport: { width: 1920, height: 1080 } };
+const PHONE = { viewport: { width: 360, height: 640 }, hasTouch: true };
+const VISITOR = { firstVisit: true, reducedMotion: "reduce" };
+
+const button = (page, name) => page.getByRole("button", { name, exact: true });
+
+function pressAt(page, { x, y }) {
+  return page.viewportSize().width < 400 ? page.touchscreen.tap(x, y) : page.mouse.click(x, y);
+}
+
+async function middleOf(locator) {
+  const { x, y, width, height } = await locator.boundingBox();
+  return { x: x + width / 2, y: y + height / 2 };
+}
+
+/** Steps forward until a message that matches the selector is clear of the servers, and returns it. */
+async function stepToMessage(page, selector) {
+  for (let steps = 0; steps < 200; steps++) {
+    const message = page.locator(`[data-message]${selector}`).last();
+    if ((await message.count()) && (await isInSight(message.locator(".hit")))) return message;
+    await page.keyboard.press("ArrowRight");
+  }
+  assert.fail(`no message is ${selector}`);
+}
+
+for (const [screen, options, view] of [["Play", LAPTOP, "play"], ["the laboratory", LAPTOP, "laboratory"], ["a phone", PHONE, "play"]]) {
+  pageTest(`Each press does what it aims at in ${screen}`, { ...options, fragment: `#s=default&t=320000&view=${view}` }, async ({ page }) => {
+    const { name } = await leader(page);
+    const across = NODES[(NODES.indexOf(name) + 2) % NODES.length];
+    const message = await stepToMessage(page, '[data-kind="append-entries"]:not(:has(.pill))');
+    await pressAt(page, await middleOf(message.locator(".hit")));
+    await page.locator(".message-card").getByRole("button", { name: "Close" }).click();
+    assert.equal(await page.locator('[data-cut="true"]').count(), 0);
+
+    await play(page);
+    for (let presses = 0; presses < 8; presses++) {
+      await pressAt(page, await pointOnLane(page, name, across));
+      await cutIs(page, name, across, presses % 2 === 0);
+    }
+    await pressAt(page, await middleOf(button(page, `Crash ${name}`)));
+    await becomes(page, name, { role: "down" });
+  });
+}
+
+for (const options of [LAPTOP, PHONE]) {
+  pageTest(`No control takes the place of another at ${options.viewport.width} px`, { ...options, ...VISITOR }, async ({ page }) => {
+    await page.locator(".experiment").getByRole("button", { name: "Close" }).click();
+    const controls = ["Split the network", "Heal all", "Undo"].map((name) => button(page, name));
+    const places = () => Promise.all(controls.map(middleOf));
+    const before = await places();
+    for (const [position, cutLanes] of [[0, 12], [0, 12], [1, 0], [1, 0], [2, 12]]) {
+      await pressAt(page, before[position]);
+      assert.equal(await page.locator('[data-cut="true"]').count(), cutLanes);
+      assert.deepEqual(await places(), before);
+    }
+    assert.ok(await isInSight(page.getByText("a link to cut it")));
+  });
+}
+
+pageTest("Try this gives way to the visitor's own split and to a projector, and opens again", { ...LAPTOP, ...VISITOR }, async ({ page }) => {
+  const card = page.locator(".experiment");
+  for (const state of ["detached", "visible"]) {
+    await page.keyboard.press("z");
+    await card.waitFor({ state });
+  }
+  await button(page, "Split the network").click();
+  await card.waitFor({ state: "detached" });
+  await button(page, "Try this …").click();
+  await card.getByRole("button", { name: "Heal the links" }).waitFor();
+});
+
+pageTest("A phone ignores the projector of a link", { ...PHONE, ...VISITOR, fragment: "#projector" }, async ({ page }) => {
+  assert.equal(await page.locator("[data-projector]").count(), 0);
+});
+
+pageTest("A projector shows every vote of a counterexample", { viewport: { width: 1280, height: 720 }, fragment: "#break=own-vote-is-a-vote&projector" }, async ({ page }) => {
+  await frame(page);
+  assert.ok(await isInSight(page.locator(".log-row > .log-vote").nth(4)));
+});
+
+for (const [options, least] of [[LAPTOP, 15], [HALL, 24]]) {
+  pageTest(`Logs and data have ${least} px, and are in sight`, { ...options, firstVisit: true }, async ({ page }) => {
+    await speed(page, 60);
+    await leader(page);
+    for (const key of ["name", "age"]) await send(page, "Set", { key, value: "Ada" });
+    await holds(page, "age", "Ada");
+    await pause(page);
+    await eventually(page, "the table", () => document.querySelector(".data-table"));
+    for (const value of [page.locator(".lower-line").last(), page.locator('[data-kv="node-4:age"]')]) {
+      assert.ok((await value.evaluate((element) => parseFloat(getComputedStyle(element).fontSize))) >= least);
+      assert.ok(await isInSight(value));
+    }
+  });
+}

@@ -1,0 +1,96 @@
+//! The buttons that act on the whole cluster.
+
+use leptos::prelude::*;
+use mini_raft_course::parts::Part;
+use mini_raft_presenter::msg::ClusterMsg;
+use mini_raft_presenter::session::Feature;
+use mini_raft_presenter::stage_layout::split::small_side;
+use mini_raft_presenter::t;
+
+use crate::browser;
+use crate::panels::what_if::WhatIf;
+use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run, use_shared};
+use crate::ui::glossary_tooltip;
+
+/// A button that has nothing to do is disabled, so that no other one takes its place under the pointer.
+///
+/// There are two ways to a partition. *Split the network* cuts off a minority with the leader at once. *Draw a split*
+/// lets the user draw the line with a finger.
+#[component]
+pub fn ClusterActions() -> impl IntoView {
+    let stage = use_shared().stage;
+    let is_drawing = use_shared().is_drawing;
+    let dispatcher = use_dispatcher();
+    let dialogs = use_dialogs();
+    // A recording or a real cluster does not allow every action.
+    let is_impossible = move |msg: &ClusterMsg| !stage.read().source.why_forbidden(msg).is_empty();
+    let shared = use_shared();
+    let is_laboratory = move || shared.shows(Part::Laboratory);
+    let has_no_cuts = Memo::new(move |_| !stage.read().lanes.iter().any(|lane| lane.cut));
+    let heal = move |_| dispatcher.send(ClusterMsg::HealAll);
+    let may_split = move || !is_impossible(&ClusterMsg::Partition(Vec::new())) && shared.shows(Part::Cuts);
+    let minority = use_run().view(Refresh::Event, |session| small_side(session.world()));
+    let split = move |_| dispatcher.send(ClusterMsg::Partition(minority.get_untracked()));
+    // Translators: these buttons are narrow on a phone. Keep them short.
+    let draw_button_label = move || match (is_drawing.get(), is_laboratory()) {
+        (true, _) => t!("Draw a line now"),
+        (false, false) => t!("Draw a split"),
+        (false, true) => t!("Partition the network"),
+    };
+    // The glossary's explanations of the terms in the label.
+    let draw_button_tooltip = move || glossary_tooltip(draw_button_label());
+    let cut_hint = if browser::media_matches("(pointer: coarse)") {
+        t!("Tap a link to cut it.")
+    } else {
+        t!("Click a link to cut it.")
+    };
+    view! {
+        <div
+            class="stage-actions"
+            data-introduced=move || shared.highlights(Part::WhatIf).then_some("true")
+            class:has-many=move || shared.shows(Part::WhatIf)
+            role="group"
+            aria-label=t!("The whole cluster")
+        >
+            <button
+                class="split"
+                type="button"
+                hidden=move || !shared.has(Feature::SplitButton) || !may_split()
+                disabled=move || minority.read().is_empty()
+                on:click=split
+            >
+                {t!("Split the network")}
+            </button>
+            <button
+                class="draw"
+                type="button"
+                title=draw_button_tooltip
+                data-on=move || is_drawing.get().to_string()
+                hidden=move || !may_split()
+                on:click=move |_| is_drawing.update(|on| *on = !*on)
+            >
+                {draw_button_label}
+            </button>
+            <button
+                class="heal-all"
+                type="button"
+                hidden=move || !may_split()
+                disabled=move || has_no_cuts.get()
+                on:click=heal
+            >
+                {t!("Heal all")}
+            </button>
+            <Show when=move || shared.shows(Part::WhatIf)><WhatIf/></Show>
+            <button
+                type="button"
+                title=t!("See what happens without a rule of Raft (!)")
+                aria-haspopup="dialog"
+                hidden=move || !shared.shows(Part::WhatIf)
+                on:click=move |_| dialogs.open(Dialog::Rules)
+            >
+                {t!("Break it …")}
+            </button>
+            <span class="cut-hint" hidden=move || !may_split() || !shared.has(Feature::ActionRow)>{cut_hint}</span>
+        </div>
+    }
+}
