@@ -13,6 +13,9 @@ import requests
 # Maximum time to wait for a condition. It is long, so that tests pass on a busy machine.
 PATIENCE_S = 60
 
+# With these flags, load on a busy machine causes no election.
+STEADY = ("--election-timeout-ms", "1000,1500")
+
 # The main configuration file of nginx, which wraps a site's configuration. It does not use system folders.
 NGINX = """\
 daemon off;
@@ -52,6 +55,14 @@ class Cluster:
         finished = subprocess.run(command_line, check=False, capture_output=True, text=True)
         assert finished.returncode == 0, f"mini-raft {command}: {finished.stderr}"
         return json.loads(finished.stdout)
+
+    def start(self):
+        """Starts the nodes that are down."""
+        self._run("start", "--", *self._flags)
+
+    def keys(self):
+        """Returns all stored keys."""
+        return {item["key"] for item in self._run("list")}
 
     def addresses(self):
         """Returns the address of each node, `127.0.0.1:PORT`, by the node's name."""

@@ -5,7 +5,8 @@ import csv
 import pytest
 import requests
 import running
-from running import eventually, first_change, free_port, server
+from failover import assert_answers_hold_when_leaders_die
+from running import STEADY, Cluster, eventually, first_change, free_port, server
 
 SITE = """\
     upstream kv {{
@@ -65,9 +66,7 @@ def health(url):
 
 def use(url, name):
     """Writes, reads, lists, watches and deletes keys as a client that knows only this URL and follows no redirects."""
-    session = requests.Session()
-    # The client uses the public name, not the address of the proxy.
-    session.headers["Host"] = "kv"
+    session = public_session()
     value = bytes(range(256)) * 1000
     key = f"{name}/key"
 
@@ -117,3 +116,26 @@ def test_haproxy_asks_only_nodes_that_are_ready(cluster, haproxy):
     finally:
         requests.post(f"{follower}/v1/chaos/heal").raise_for_status()
     eventually("it is up again", lambda: health(haproxy)[name] == ("UP", "L7OK"))
+
+
+def public_session():
+    """Returns a session that uses the public name, not the address of the proxy."""
+    session = requests.Session()
+    session.headers["Host"] = "kv"
+    return session
+
+
+class TestLeadersDieUnderLoad:
+    @pytest.fixture
+    def cluster(self, program, tmp_path):
+        """Provides a cluster that no other test uses."""
+        with Cluster(program, tmp_path / "nodes", "--public-names", "kv", *STEADY) as cluster:
+            yield cluster
+
+    def test_no_denied_write_is_stored_behind_nginx(self, cluster, nginx):
+        # Otherwise, nginx would avoid each restarted node for 10 seconds.
+        with nginx(f"{address} max_fails=0" for address in cluster.addresses().values()) as url:
+            assert_answers_hold_when_leaders_die(cluster, url, public_session)
+
+    def test_no_denied_write_is_stored_behind_haproxy(self, cluster, haproxy):
+        assert_answers_hold_when_leaders_die(cluster, haproxy, public_session)

@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 import requests
 import running
-from running import Cluster, free_port
+from failover import assert_answers_hold_when_leaders_die
+from running import STEADY, Cluster, free_port
 
 EXAMPLE = Path(__file__).parents[2] / "docs/deploy/nginx.conf"
 
@@ -39,7 +40,7 @@ def proxy(installed, program, tmp_path):
     (tmp_path / "login").write_text("ann:secret\n")
     run(program, "secret", "token")
     flags = ["--client-token-file", tmp_path / "token", "--public-names", "https://raft.example.com"]
-    with Cluster(program, tmp_path / "nodes", *flags) as cluster:
+    with Cluster(program, tmp_path / "nodes", *flags, *STEADY) as cluster:
         port = free_port()
         changes = {
             r"server 10\.0\.0\.1:8000 max_fails=0;": "".join(
@@ -79,7 +80,10 @@ def test_commands_reach_a_cluster_behind_nginx_with_tls_and_a_password(program, 
 
 @pytest.fixture
 def session(tmp_path):
-    """Provides a session of the user ann."""
+    return session_of_ann(tmp_path)
+
+
+def session_of_ann(tmp_path):
     session = requests.Session()
     # Otherwise, the variable REQUESTS_CA_BUNDLE would take precedence over the certificate here.
     session.trust_env = False
@@ -105,3 +109,8 @@ def test_no_request_fails_behind_nginx_while_a_node_is_suspended(proxy, session)
     cluster, url = proxy
     with cluster.suspended(cluster.follower()):
         write_and_read(session, url, turns=3)
+
+
+def test_no_denied_write_is_stored_behind_nginx_when_leaders_die(proxy, tmp_path):
+    cluster, url = proxy
+    assert_answers_hold_when_leaders_die(cluster, url, lambda: session_of_ann(tmp_path))

@@ -14,10 +14,11 @@ use tokio::time::{sleep, timeout};
 
 use super::handshake::handshake;
 use super::problem::Problem;
+use super::proxied::HiddenAttempts;
 use super::serve::HEADER_BYTES_MAX;
 use super::{client_auth, fast_path, metrics};
 use crate::platform::Listener;
-use crate::settings::{ClientToken, NodeSettings, NodeTls};
+use crate::settings::{ClientToken, NodeSettings, NodeTls, PublicNames};
 
 /// Most waits are shorter, and their connections are better left to the real server.
 const DELAY: Duration = Duration::from_secs(2);
@@ -39,10 +40,12 @@ pub(crate) async fn serve_before_joining(listener: &mut Listener, settings: &Nod
         };
         let token = settings.client_token.clone();
         let tls = settings.tls.clone();
+        let public = settings.public_names.clone();
         connections.spawn(timeout(CONNECTION_TIMEOUT, async move {
             let stream = handshake(stream, tls.as_ref()).await?;
-            let service =
-                service_fn(|request| std::future::ready(answer(&request, token.as_ref(), tls.as_ref())));
+            let service = service_fn(|request| {
+                std::future::ready(answer(&request, token.as_ref(), tls.as_ref(), &public))
+            });
             let mut builder = http1::Builder::new();
             builder.keep_alive(false).half_close(true).max_buf_size(HEADER_BYTES_MAX);
             builder.serve_connection(TokioIo::new(stream), service).await.ok()
@@ -55,6 +58,7 @@ fn answer(
     request: &Request<Incoming>,
     token: Option<&ClientToken>,
     tls: Option<&NodeTls>,
+    public: &PublicNames,
 ) -> Result<Response, &'static str> {
     let unavailable = StatusCode::SERVICE_UNAVAILABLE;
     let answer = match (request.uri().path(), client_auth::refused(token, request.headers())) {
@@ -64,7 +68,10 @@ fn answer(
         ("/readyz", _) => (unavailable, format!("not ready: {REASON}\n")).into_response(),
         (_, Some(refusal)) => refusal,
         ("/metrics", None) => metrics::before_joining(tls, request.headers()),
-        _ => Problem::new(unavailable, "starting", REASON).retry_after_ms(200).into_response(),
+        _ => {
+            let problem = Problem::not_applied(unavailable, "starting", REASON).retry_after_ms(200);
+            HiddenAttempts::of(request, public).correct(problem.into_response())
+        }
     };
     Ok(fast_path::protected(answer))
 }

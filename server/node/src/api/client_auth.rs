@@ -51,7 +51,7 @@ fn refusal(headers: &HeaderMap) -> Response {
         let detail = "this cluster requires a token: send the header Authorization: Bearer TOKEN";
         (detail, r#"Bearer realm="mini-raft""#)
     };
-    let mut response = Problem::new(StatusCode::UNAUTHORIZED, "unauthorized", detail).into_response();
+    let mut response = Problem::not_applied(StatusCode::UNAUTHORIZED, "unauthorized", detail).into_response();
     response.headers_mut().insert(header::WWW_AUTHENTICATE, HeaderValue::from_static(challenge));
     response
 }

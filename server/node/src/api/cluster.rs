@@ -59,7 +59,11 @@ pub(super) async fn events(
     });
     let parts = recording::live(&app.client_for(&headers), nodes.collect()).map_err(|error| {
         tracing::warn!(%error, "the cluster cannot be followed");
-        Problem::new(StatusCode::TOO_MANY_REQUESTS, "overloaded", "the system has no thread for it now")
+        Problem::not_applied(
+            StatusCode::TOO_MANY_REQUESTS,
+            "overloaded",
+            "the system has no thread for it now",
+        )
     })?;
     let events = stream::unfold((parts, permit), |(mut parts, permit)| async {
         let recording::LineBatch { id, lines } = parts.recv().await?;
@@ -82,7 +86,7 @@ pub(super) async fn relay(
     let id = node.parse::<NodeId>().ok();
     let Some(url) = id.and_then(|id| app.url_of(id)) else {
         let detail = format!("{node:?} is not a node of this cluster");
-        return Problem::new(StatusCode::NOT_FOUND, "not_found", detail).into_response();
+        return Problem::not_applied(StatusCode::NOT_FOUND, "not_found", detail).into_response();
     };
     let is_relayed = RELAYED.contains(&path.as_str())
         || path.starts_with("kv/")
@@ -90,7 +94,7 @@ pub(super) async fn relay(
     let uri = if is_relayed { relayed_uri(request.uri(), &url) } else { None };
     let Some(uri) = uri else {
         let detail = "this node does not relay requests for this path";
-        return Problem::new(StatusCode::NOT_FOUND, "not_found", detail).into_response();
+        return Problem::not_applied(StatusCode::NOT_FOUND, "not_found", detail).into_response();
     };
     let (head, body) = request.into_parts();
     let payload = match read_body(body, VALUE_MAX).await {

@@ -10,6 +10,7 @@ use axum::response::{IntoResponse, Response};
 
 use super::problem::Problem;
 use super::{ApiIdentity, App};
+use crate::settings::PublicNames;
 
 /// Serves only requests that [`refused`] allows.
 pub(super) async fn check(State(app): State<App>, request: Request, next: Next) -> Response {
@@ -27,7 +28,7 @@ pub(super) fn refused(app: &App, request: &Request) -> Option<Response> {
         return None;
     }
     let detail = refusal(&app.identity, request)?;
-    let mut response = Problem::new(StatusCode::FORBIDDEN, "forbidden", detail).into_response();
+    let mut response = Problem::not_applied(StatusCode::FORBIDDEN, "forbidden", detail).into_response();
     // After DNS rebinding the page can read this answer, so the leader's address must not be added to it.
     response.extensions_mut().remove::<Problem>();
     Some(response)
@@ -50,9 +51,9 @@ pub(super) fn without_host(request: &Request) -> Option<Problem> {
 }
 
 /// Whether the `Host` of a request is one of this node's public names.
-pub(super) fn has_public_host(app: &App, headers: &HeaderMap) -> bool {
+pub(super) fn has_public_host(public: &PublicNames, headers: &HeaderMap) -> bool {
     let host = headers.get(header::HOST).and_then(|host| host.to_str().ok());
-    host.and_then(name_in).is_some_and(|name| app.identity.public.has_host(&name))
+    host.and_then(name_in).is_some_and(|name| public.has_host(&name))
 }
 
 fn is_health_check(request: &Request) -> bool {
@@ -129,7 +130,6 @@ mod tests {
 
     use super::*;
     use crate::node::Addresses;
-    use crate::settings::PublicNames;
     use crate::storage::KnownAddresses;
 
     fn at(authority: &str) -> Addresses {

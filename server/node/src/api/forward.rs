@@ -11,7 +11,7 @@ use std::time::Duration;
 use axum::body::{Body, HttpBody};
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, HeaderName, StatusCode, Uri, header};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
@@ -19,6 +19,7 @@ use http_body_util::Full;
 use mini_raft_protocol::NodeId;
 
 use super::problem::Problem;
+use super::proxied::HiddenAttempts;
 use super::request::read_body;
 use super::{App, cross_site};
 use crate::client::innermost;
@@ -61,9 +62,19 @@ pub(super) async fn serve<F>(app: &App, request: Request, here: impl FnOnce(Requ
 where
     F: Future<Output = Response>,
 {
-    if !is_forwarded(app, &request) {
-        return here(request).await;
-    }
+    let hidden_attempts = HiddenAttempts::of(&request, &app.identity.public);
+    let answer = if is_forwarded(app, &request) {
+        serve_or_forward(app, request, here).await
+    } else {
+        here(request).await
+    };
+    hidden_attempts.correct(answer)
+}
+
+async fn serve_or_forward<F>(app: &App, request: Request, here: impl FnOnce(Request) -> F) -> Response
+where
+    F: Future<Output = Response>,
+{
     let (mut head, body) = request.into_parts();
     let payload = match read_body(body, VALUE_MAX).await {
         Ok(payload) => payload,
@@ -113,15 +124,15 @@ fn is_elsewhere(app: &App, node: NodeId, asked: &Uri) -> bool {
 }
 
 fn leadership_changed_without_effect() -> Response {
-    let detail = "leadership changed while the leader was asked: nothing was done, try again";
-    let problem = Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail);
+    let detail = "leadership changed while the leader was asked: this attempt had no effect, try again";
+    let problem = Problem::not_applied(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail);
     problem.retry_after_ms(100).into_response()
 }
 
 fn leadership_changed_with_unknown_effect() -> Response {
     let detail = "leadership changed before the leader answered: the request may have been done, or may still be done. \
-                  Check, or retry with the same Idempotency-Key";
-    Problem::new(StatusCode::GATEWAY_TIMEOUT, "leadership_lost", detail).unknown().into_response()
+                  Retry a write only with the same Idempotency-Key";
+    Problem::unknown(StatusCode::GATEWAY_TIMEOUT, "leadership_lost", detail).into_response()
 }
 
 /// Whether a follower forwards this request instead of redirecting the client.
@@ -131,7 +142,7 @@ fn is_forwarded(app: &App, request: &Request) -> bool {
         return false;
     }
     // Clients behind a proxy may be unable to reach the leader's own address.
-    cross_site::has_public_host(app, headers)
+    cross_site::has_public_host(&app.identity.public, headers)
         || forward_option(request.uri())
             .unwrap_or_else(|| app.client_token.is_some() || !request.body().is_end_stream())
 }
@@ -154,6 +165,10 @@ pub(super) async fn proxy_request(
     *forwarded.method_mut() = head.method;
     *forwarded.headers_mut() = head.headers;
     remove_hop_by_hop(forwarded.headers_mut());
+    // The other node does not get the `Host`, but must know that the request came through a proxy.
+    if cross_site::has_public_host(&app.identity.public, forwarded.headers()) {
+        forwarded.headers_mut().append(header::VIA, HeaderValue::from_static("1.1 proxy"));
+    }
     for name in OF_THIS_NODE {
         forwarded.headers_mut().remove(name);
     }
@@ -169,14 +184,18 @@ pub(super) async fn proxy_request(
         // There was no connection, so the request was not sent.
         Ok(Err(error)) if error.is_connect() => {
             let detail = why_unreachable(target, innermost(&error));
-            Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail)
+            Problem::not_applied(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail)
                 .retry_after_ms(300)
                 .into_response()
         }
         Ok(Err(_)) | Err(_) => {
-            let problem =
-                Problem::new(StatusCode::GATEWAY_TIMEOUT, "timeout", format!("{target} did not answer"));
-            if changes_nothing { problem.retry_after_ms(500) } else { problem.unknown() }.into_response()
+            let detail = format!("{target} did not answer");
+            let problem = if changes_nothing {
+                Problem::not_applied(StatusCode::GATEWAY_TIMEOUT, "timeout", detail).retry_after_ms(500)
+            } else {
+                Problem::unknown(StatusCode::GATEWAY_TIMEOUT, "timeout", detail)
+            };
+            problem.into_response()
         }
     }
 }
@@ -215,8 +234,6 @@ fn remove_hop_by_hop(headers: &mut HeaderMap) {
 
 #[cfg(test)]
 mod tests {
-    use axum::http::HeaderValue;
-
     use super::*;
 
     #[test]

@@ -42,7 +42,9 @@ async fn refuse_plain_http(mut stream: Socket) {
     let refuse = service_fn(|_| async {
         let detail =
             "this node speaks only TLS, and the request was not encrypted: begin the URL with https://";
-        Ok::<_, Infallible>(Problem::new(StatusCode::BAD_REQUEST, "tls_required", detail).into_response())
+        Ok::<_, Infallible>(
+            Problem::not_applied(StatusCode::BAD_REQUEST, "tls_required", detail).into_response(),
+        )
     });
     let mut builder = http1::Builder::new();
     builder.keep_alive(false).half_close(true).max_buf_size(HEADER_BYTES_MAX);

@@ -142,13 +142,13 @@ async fn write(app: &App, head: &Parts, encoded: Encoded) -> Result<Response, Pr
             precondition_failed("there is no such key".to_owned()).into_response()
         }
         WriteResult::PreconditionFailed { current: Some(index) } => another_version(index),
-        WriteResult::IdempotencyConflict => Problem::new(
+        WriteResult::IdempotencyConflict => Problem::not_applied(
             StatusCode::UNPROCESSABLE_ENTITY,
             "idempotency_conflict",
             "this Idempotency-Key was used for another request: use a new one for each request",
         )
         .into_response(),
-        WriteResult::Malformed => Problem::new(
+        WriteResult::Malformed => Problem::not_applied(
             StatusCode::INTERNAL_SERVER_ERROR,
             "malformed_entry",
             "the entry in the log is not a command: nothing was done",
@@ -271,7 +271,7 @@ mod cursor {
         if !cursor.is_empty() && digits != digits_in(cluster) {
             let detail =
                 "this cursor is from before a recovery, or of another cluster: leave it out to start again";
-            return Err(Problem::new(StatusCode::GONE, "compacted", detail));
+            return Err(Problem::not_applied(StatusCode::GONE, "compacted", detail));
         }
         Ok(String::from_utf8_lossy(&bytes).into_owned())
     }
@@ -286,7 +286,7 @@ fn key_of(uri: &Uri) -> Result<String, Problem> {
         return Err(Problem::bad_request("the key is empty: use /v1/kv/{key}, with at least one byte"));
     }
     if key.len() > KEY_MAX {
-        return Err(Problem::new(
+        return Err(Problem::not_applied(
             StatusCode::URI_TOO_LONG,
             "key_too_long",
             format!("the key has {} bytes, and may have {KEY_MAX}", key.len()),
@@ -296,13 +296,13 @@ fn key_of(uri: &Uri) -> Result<String, Problem> {
 }
 
 fn not_found() -> Problem {
-    Problem::new(StatusCode::NOT_FOUND, "not_found", "there is no such key")
+    Problem::not_applied(StatusCode::NOT_FOUND, "not_found", "there is no such key")
 }
 
 /// The error for the keys `.` and `..`. Many HTTP clients resolve them as path segments, however they are encoded, and
 /// request another path. If an earlier version has written the key `..`, `curl --path-as-is` reaches it as `%2E%2E`.
 fn unreachable_key(key: &str) -> Problem {
-    Problem::new(
+    Problem::not_applied(
         StatusCode::BAD_REQUEST,
         "unreachable_key",
         format!(
@@ -312,7 +312,7 @@ fn unreachable_key(key: &str) -> Problem {
 }
 
 fn precondition_failed(detail: String) -> Problem {
-    Problem::new(StatusCode::PRECONDITION_FAILED, "precondition_failed", detail)
+    Problem::not_applied(StatusCode::PRECONDITION_FAILED, "precondition_failed", detail)
 }
 
 /// Answers a request whose condition names only other versions than the current one.

@@ -34,6 +34,7 @@ mod page;
 mod peer;
 mod pieces;
 mod problem;
+mod proxied;
 mod request;
 mod serve;
 mod sse;
@@ -304,5 +305,9 @@ async fn completed(State(app): State<App>, answer: Response) -> Response {
 }
 
 async fn other_methods() -> Problem {
-    Problem::new(StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", "this path does not allow this method")
+    Problem::not_applied(
+        StatusCode::METHOD_NOT_ALLOWED,
+        "method_not_allowed",
+        "this path does not allow this method",
+    )
 }

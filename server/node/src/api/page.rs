@@ -70,7 +70,7 @@ fn file_of(page: PageFiles, request: &Request) -> Response {
     let is_there = path == "index.html" || page(path).is_some();
     if is_there && request.method() != Method::GET && request.method() != Method::HEAD {
         let detail = "the page can only be read: use GET";
-        let problem = Problem::new(StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", detail);
+        let problem = Problem::not_applied(StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed", detail);
         return ([(header::ALLOW, "GET, HEAD")], problem).into_response();
     }
     for (encoding, ending) in ENCODINGS {
@@ -84,7 +84,7 @@ fn file_of(page: PageFiles, request: &Request) -> Response {
         Some(file) => respond(request.headers(), path, file, None),
         None if path == "index.html" => Html(WITHOUT_PAGE).into_response(),
         None if page(&format!("{path}/index.html")).is_some() => redirect_to_folder(path),
-        None => Problem::new(StatusCode::NOT_FOUND, "not_found", "there is nothing under this path")
+        None => Problem::not_applied(StatusCode::NOT_FOUND, "not_found", "there is nothing under this path")
             .into_response(),
     }
 }
@@ -110,7 +110,7 @@ fn respond(asked: &HeaderMap, path: &str, file: PageFile, encoding: Option<&'sta
         Ok(ConditionalRead::NotModified) => return (StatusCode::NOT_MODIFIED, headers).into_response(),
         Ok(ConditionalRead::PreconditionFailed) => {
             let detail = "this file of the page has changed";
-            return Problem::new(StatusCode::PRECONDITION_FAILED, "precondition_failed", detail)
+            return Problem::not_applied(StatusCode::PRECONDITION_FAILED, "precondition_failed", detail)
                 .into_response();
         }
         // A malformed condition is ignored: the client gets the file.

@@ -60,7 +60,9 @@ async fn single_message(State(app): State<App>, request: Request) -> Result<Resp
     } else {
         let Ok(_permit) = app.unproven.try_acquire() else {
             let detail = "this node is already receiving the maximum number of long messages: use a stream";
-            return Err(Problem::new(StatusCode::TOO_MANY_REQUESTS, "overloaded", detail).retry_after_ms(100));
+            return Err(
+                Problem::not_applied(StatusCode::TOO_MANY_REQUESTS, "overloaded", detail).retry_after_ms(100)
+            );
         };
         read_body(body, MAX_FRAME).await?
     };
@@ -126,5 +128,5 @@ pub(super) fn refused(app: &App, rejected: &Rejected) -> Problem {
     tracing::debug!(code = rejected.code(), "a frame was rejected: {rejected}");
     app.peer_auth.note_rejected(rejected);
     app.rejected_frames.count(rejected.code());
-    Problem::new(status, rejected.code(), rejected.to_string())
+    Problem::not_applied(status, rejected.code(), rejected.to_string())
 }

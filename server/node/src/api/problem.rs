@@ -17,7 +17,7 @@ const STOPPING: &str = "stopping";
 /// Whether the request has taken effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Effect {
+enum Effect {
     /// It certainly has not, and never will.
     NotApplied,
     /// It may have taken effect, or may still do so.
@@ -53,15 +53,24 @@ struct ProblemFields {
 }
 
 impl Problem {
-    /// Creates a problem with this status and code, for a request that took no effect.
-    pub(super) fn new(status: StatusCode, code: &'static str, detail: impl Into<String>) -> Problem {
+    /// Creates a problem for a request that has had no effect, and has left nothing behind that could still have one.
+    pub(super) fn not_applied(status: StatusCode, code: &'static str, detail: impl Into<String>) -> Problem {
+        Problem::new(Effect::NotApplied, status, code, detail)
+    }
+
+    /// Creates a problem for a request that may have taken effect, wholly or in part, or may still do so.
+    pub(super) fn unknown(status: StatusCode, code: &'static str, detail: impl Into<String>) -> Problem {
+        Problem::new(Effect::Unknown, status, code, detail)
+    }
+
+    fn new(outcome: Effect, status: StatusCode, code: &'static str, detail: impl Into<String>) -> Problem {
         Problem(Box::new(ProblemFields {
             r#type: "about:blank",
             title: status.canonical_reason().unwrap_or("Error"),
             status,
             detail: detail.into(),
             code,
-            outcome: Effect::NotApplied,
+            outcome,
             node: None,
             term: None,
             leader: None,
@@ -73,25 +82,25 @@ impl Problem {
     }
 
     pub(super) fn bad_request(detail: impl Into<String>) -> Problem {
-        Problem::new(StatusCode::BAD_REQUEST, "bad_request", detail)
+        Problem::not_applied(StatusCode::BAD_REQUEST, "bad_request", detail)
     }
 
     /// Creates a problem for a request that names a node without an address.
     pub(super) fn unknown_node(id: NodeId, advice: &str) -> Problem {
         let detail = format!("no node {id} is known here, it has no address: {advice}");
-        Problem::new(StatusCode::BAD_REQUEST, "unknown_node", detail)
-    }
-
-    /// Says that the request may have taken effect.
-    pub(super) fn unknown(mut self) -> Problem {
-        self.0.outcome = Effect::Unknown;
-        self
+        Problem::not_applied(StatusCode::BAD_REQUEST, "unknown_node", detail)
     }
 
     /// Says that a first step of the request, `done`, took effect before the problem occurred.
     fn after(mut self, done: &str) -> Problem {
+        // A client would follow a redirect, and take the next leader's refusal for the outcome of the whole request.
+        if self.0.status.is_redirection() {
+            let detail = format!("{done}: this node has lost leadership since");
+            return Problem::unknown(StatusCode::GATEWAY_TIMEOUT, "leadership_lost", detail);
+        }
         self.0.detail = format!("{done}: {}", self.0.detail);
-        self.unknown()
+        self.0.outcome = Effect::Unknown;
+        self
     }
 
     /// Replaces the detail with this reason.
@@ -111,11 +120,15 @@ impl Problem {
         match error {
             ChangeError::Node(failure) => Problem::of(failure, app, path),
             ChangeError::BookNotCommitted(failure) => {
-                Problem::change_under_way(&Problem::of(failure, app, path).0.detail)
+                let cause = Problem::of(failure, app, path).0;
+                Problem::new(cause.outcome, StatusCode::CONFLICT, "change_under_way", cause.detail)
+                    .retry_after_ms(500)
             }
-            ChangeError::Refused(why) => Problem::new(StatusCode::CONFLICT, "bad_change", why),
+            ChangeError::Refused(why) => Problem::not_applied(StatusCode::CONFLICT, "bad_change", why),
             ChangeError::UnknownNode { id, advice } => Problem::unknown_node(id, advice),
-            ChangeError::Unreachable(why) => Problem::new(StatusCode::CONFLICT, "node_unreachable", why),
+            ChangeError::Unreachable(why) => {
+                Problem::not_applied(StatusCode::CONFLICT, "node_unreachable", why)
+            }
             ChangeError::TryAgain(why) => Problem::change_under_way(why),
             ChangeError::Partial { done, cause } => Problem::of_change(*cause, app, path).after(&done),
         }
@@ -126,20 +139,19 @@ impl Problem {
     pub(super) fn of(failure: NodeFailure, app: &App, path: &str) -> Problem {
         match failure {
             NodeFailure::Rejection(Rejection::Refused(refusal)) => Problem::refused(refusal, app, path),
-            NodeFailure::Rejection(Rejection::Unknown) => Problem::new(
+            NodeFailure::Rejection(Rejection::Unknown) => Problem::unknown(
                 StatusCode::GATEWAY_TIMEOUT,
                 "leadership_lost",
-                "this node lost leadership before the write was committed: the write may or may not take effect. Read \
-                 the key, or retry with the same Idempotency-Key",
-            )
-            .unknown(),
-            NodeFailure::Rejection(Rejection::DiskFull) => Problem::new(
+                "this node lost leadership before the request was committed: it may or may not take effect. Retry \
+                 a write only with the same Idempotency-Key",
+            ),
+            NodeFailure::Rejection(Rejection::DiskFull) => Problem::not_applied(
                 StatusCode::INSUFFICIENT_STORAGE,
                 "disk_full",
                 "the disk of this node is full: it accepts no writes until there is room",
             )
             .retry_after_ms(1000),
-            NodeFailure::Rejection(Rejection::QuotaExceeded { size, quota }) => Problem::new(
+            NodeFailure::Rejection(Rejection::QuotaExceeded { size, quota }) => Problem::not_applied(
                 StatusCode::INSUFFICIENT_STORAGE,
                 "quota_exceeded",
                 format!(
@@ -149,26 +161,28 @@ impl Problem {
                     size_in_words(size)
                 ),
             ),
-            NodeFailure::Rejection(Rejection::SnapshotOverdue) => Problem::new(
+            NodeFailure::Rejection(Rejection::SnapshotOverdue) => Problem::not_applied(
                 StatusCode::TOO_MANY_REQUESTS,
                 "overloaded",
                 "the log has no more room in memory until this node has written its snapshot",
             )
             .retry_after_ms(200),
-            NodeFailure::Rejection(Rejection::TooManyRequests) => Problem::new(
+            NodeFailure::Rejection(Rejection::TooManyRequests) => Problem::not_applied(
                 StatusCode::TOO_MANY_REQUESTS,
                 "overloaded",
                 "the cluster has no room to remember another Idempotency-Key: it keeps each for a minute",
             )
             .retry_after_ms(1000),
-            NodeFailure::Rejection(Rejection::NoLease) => Problem::new(
+            NodeFailure::Rejection(Rejection::NoLease) => Problem::not_applied(
                 StatusCode::CONFLICT,
                 "no_lease",
                 "lease reads are off at the leader: start all nodes with --lease-reads-drift-percent, or use \
                  consistency=linearizable",
             ),
             NodeFailure::Rejection(Rejection::NothingApplied { last_index, is_forgetful, has_leader }) => {
-if last_index > Index::ZERO && has_leader { Problem::nothing_applied("it is still catching up with its leader") } else if last_index > Index::ZERO {
+                if last_index > Index::ZERO && has_leader {
+                    Problem::nothing_applied("it is still catching up with its leader")
+                } else if last_index > Index::ZERO {
                     Problem::nothing_applied(&format!(
                         "it has not applied entries 1 to {last_index} of its log. It needs a leader for that. If a \
                          majority of the disks is lost, `mini-raft recover` saves all its entries"
@@ -180,48 +194,52 @@ if last_index > Index::ZERO && has_leader { Problem::nothing_applied("it is stil
                 }
             }
             NodeFailure::Rejection(Rejection::TransferFailed(why)) => {
-                Problem::new(StatusCode::CONFLICT, "transfer_failed", why.as_ref())
+                Problem::not_applied(StatusCode::CONFLICT, "transfer_failed", why.as_ref())
+            }
+            NodeFailure::Rejection(Rejection::TransferInDoubt(why)) => {
+                let detail = format!("{why}. The successor was told to take over, and may still do so");
+                Problem::unknown(StatusCode::CONFLICT, "transfer_failed", detail)
             }
             NodeFailure::Rejection(Rejection::NothingToSnapshot) => {
-                Problem::new(StatusCode::CONFLICT, "nothing_to_snapshot", "no entry is applied yet")
+                Problem::not_applied(StatusCode::CONFLICT, "nothing_to_snapshot", "no entry is applied yet")
             }
-            NodeFailure::Rejection(Rejection::NoThread) => Problem::new(
+            NodeFailure::Rejection(Rejection::NoThread) => Problem::not_applied(
                 StatusCode::TOO_MANY_REQUESTS,
                 "overloaded",
                 "the system has no thread for a snapshot now",
             )
             .retry_after_ms(1000),
             NodeFailure::Rejection(Rejection::Stopping) => {
-                Problem::new(StatusCode::SERVICE_UNAVAILABLE, STOPPING, "this node is stopping: ask another one")
+                Problem::not_applied(StatusCode::SERVICE_UNAVAILABLE, STOPPING, "this node is stopping: ask another one")
                     .retry_after_ms(0)
             }
-            NodeFailure::Loading(loading) => Problem::new(
+            NodeFailure::Loading(loading) => Problem::not_applied(
                 StatusCode::SERVICE_UNAVAILABLE,
                 "starting",
                 format!("this node is starting: it is {}", describe_progress(loading)),
             )
             .retry_after_ms(200),
-            NodeFailure::Starting => Problem::new(
+            NodeFailure::Starting => Problem::not_applied(
                 StatusCode::SERVICE_UNAVAILABLE,
                 "starting",
-                "this node is starting: its disk is empty, and it waits for answers from its peers, which its log names",
+                "this node is starting: its disk is empty, and it waits for answers from its peers, which its log \
+                 names",
             )
             .retry_after_ms(200),
-            NodeFailure::Overloaded => Problem::new(
+            NodeFailure::Overloaded => Problem::not_applied(
                 StatusCode::TOO_MANY_REQUESTS,
                 "overloaded",
                 "too many requests are waiting here",
             )
             .retry_after_ms(100),
-            NodeFailure::KeyInUse => Problem::new(
+            NodeFailure::KeyInUse => Problem::unknown(
                 StatusCode::CONFLICT,
                 "request_under_way",
                 "another request with this Idempotency-Key is under way: use a new one for each request",
-            )
-            .unknown(),
+            ),
             NodeFailure::TimedOut { missing: Missing::Majority, maybe_done: true } if app.gauge.is_full() => {
                 let detail = "the disk of this node is full: the write waits until there is room";
-                Problem::new(StatusCode::GATEWAY_TIMEOUT, "timeout", detail).unknown()
+                Problem::unknown(StatusCode::GATEWAY_TIMEOUT, "timeout", detail)
             }
             NodeFailure::TimedOut { missing, maybe_done } => {
                 let detail = match missing {
@@ -230,13 +248,19 @@ if last_index > Index::ZERO && has_leader { Problem::nothing_applied("it is stil
                     Missing::Snapshot => "the snapshot was not taken in time",
                     Missing::Actor => "this node is too busy to answer",
                 };
-                let problem = Problem::new(StatusCode::GATEWAY_TIMEOUT, "timeout", detail);
-                if maybe_done { problem.unknown() } else { problem.retry_after_ms(500) }
+                if maybe_done {
+                    Problem::unknown(StatusCode::GATEWAY_TIMEOUT, "timeout", detail)
+                } else {
+                    Problem::not_applied(StatusCode::GATEWAY_TIMEOUT, "timeout", detail).retry_after_ms(500)
+                }
             }
             NodeFailure::Ended { maybe_done } => {
                 let detail = "this node has ended before it came to an answer: ask another one";
-                let problem = Problem::new(StatusCode::SERVICE_UNAVAILABLE, STOPPING, detail);
-                if maybe_done { problem.unknown() } else { problem.retry_after_ms(0) }
+                if maybe_done {
+                    Problem::unknown(StatusCode::SERVICE_UNAVAILABLE, STOPPING, detail)
+                } else {
+                    Problem::not_applied(StatusCode::SERVICE_UNAVAILABLE, STOPPING, detail).retry_after_ms(0)
+                }
             }
         }
     }
@@ -247,7 +271,7 @@ if last_index > Index::ZERO && has_leader { Problem::nothing_applied("it is stil
             Refusal::NotLeader { leader: Some(leader) } => match app.url_of(leader) {
                 Some(url) => {
                     let detail = format!("{leader} is the leader: ask it, or add ?forward=true");
-                    let mut problem = Problem::new(StatusCode::TEMPORARY_REDIRECT, "not_leader", detail);
+                    let mut problem = Problem::not_applied(StatusCode::TEMPORARY_REDIRECT, "not_leader", detail);
                     problem.0.leader = Some(leader);
                     problem.0.location = Some(format!("{url}{path}"));
                     problem.0.leader_url = Some(url);
@@ -259,31 +283,32 @@ if last_index > Index::ZERO && has_leader { Problem::nothing_applied("it is stil
                 let usual = "no leader is known: an election is under way, or no majority can be reached";
                 Problem::no_leader(app.peer_auth.identity().conflict().unwrap_or_else(|| usual.to_owned()))
             }
-            Refusal::Transferring { to } => Problem::new(
+            Refusal::Transferring { to } => Problem::not_applied(
                 StatusCode::SERVICE_UNAVAILABLE,
                 "transferring",
                 format!("leadership is being handed to {to}"),
             )
             .retry_after_ms(100),
-            Refusal::TooMuchUncommitted => Problem::new(
+            Refusal::TooMuchUncommitted => Problem::not_applied(
                 StatusCode::TOO_MANY_REQUESTS,
                 "overloaded",
                 "too many bytes wait for a majority to store them",
             )
             .retry_after_ms(200),
-            Refusal::ChangeUnderWay => Problem::new(
+            Refusal::ChangeUnderWay => Problem::not_applied(
                 StatusCode::CONFLICT,
                 "change_under_way",
                 "another change of the membership is under way, or the leader is too new to make one: try again",
             )
             .retry_after_ms(500),
-            Refusal::BadChange => Problem::new(
+            Refusal::BadChange => Problem::not_applied(
                 StatusCode::CONFLICT,
                 "bad_change",
                 "the members are already as requested, a node is named twice, or nobody would be left to vote: nothing \
                  was changed",
             ),
-            Refusal::CatchUpTooSlow => Problem::new(
+            // The first step of the change has taken effect.
+            Refusal::CatchUpTooSlow => Problem::unknown(
                 StatusCode::CONFLICT,
                 "catch_up_too_slow",
                 "a new server did not catch up with the log in time: it runs, so the network or its disk is too slow. \
@@ -292,9 +317,9 @@ if last_index > Index::ZERO && has_leader { Problem::nothing_applied("it is stil
             Refusal::MajorityMissing { missing } => {
                 let detail = format!(
                     "no majority would be left, and nobody could lead any more: {missing} did not answer, or lost the disk. \
-                     Start what does not run, or remove it instead of the others. Nothing was changed"
+                     Start what does not run, or remove it instead of the others. The voters stay as they are"
                 );
-                let mut problem = Problem::new(StatusCode::CONFLICT, "majority_missing", detail);
+                let mut problem = Problem::not_applied(StatusCode::CONFLICT, "majority_missing", detail);
                 problem.0.missing = missing.as_slice().to_vec();
                 problem
             }
@@ -302,16 +327,16 @@ if last_index > Index::ZERO && has_leader { Problem::nothing_applied("it is stil
     }
 
     fn change_under_way(detail: &str) -> Problem {
-        Problem::new(StatusCode::CONFLICT, "change_under_way", detail).retry_after_ms(500)
+        Problem::not_applied(StatusCode::CONFLICT, "change_under_way", detail).retry_after_ms(500)
     }
 
     fn nothing_applied(why: &str) -> Problem {
         let detail = format!("this node cannot tell which keys exist, so ask another node: {why}");
-        Problem::new(StatusCode::SERVICE_UNAVAILABLE, "nothing_applied", detail).retry_after_ms(200)
+        Problem::not_applied(StatusCode::SERVICE_UNAVAILABLE, "nothing_applied", detail).retry_after_ms(200)
     }
 
     fn no_leader(detail: impl Into<String>) -> Problem {
-        Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail).retry_after_ms(300)
+        Problem::not_applied(StatusCode::SERVICE_UNAVAILABLE, "no_leader", detail).retry_after_ms(300)
     }
 
     /// Adds what this node knows: its own name, the term and the leader.
@@ -332,6 +357,18 @@ pub(super) fn completed(app: &App, mut response: Response) -> Response {
         Some(problem) => response.map(|_| problem.seen_by(app).into_response().into_body()),
         None => response,
     }
+}
+
+/// Makes the outcome unknown if the answer is a problem, because a proxy may have sent the same write before.
+pub(super) fn with_earlier_attempt(mut response: Response) -> Response {
+    let Some(problem) = response.extensions_mut().get_mut::<Problem>() else { return response };
+    if problem.0.outcome == Effect::Unknown {
+        return response;
+    }
+    problem.0.outcome = Effect::Unknown;
+    problem.0.detail += ". If a proxy has repeated this write, an earlier attempt may take effect";
+    let body = problem.clone().into_response().into_body();
+    response.map(|_| body)
 }
 
 impl IntoResponse for Problem {
@@ -374,7 +411,7 @@ mod tests {
     #[test]
     fn a_client_of_a_stopping_node_connects_elsewhere() {
         let connection = |code| {
-            let response = Problem::new(StatusCode::SERVICE_UNAVAILABLE, code, "").into_response();
+            let response = Problem::not_applied(StatusCode::SERVICE_UNAVAILABLE, code, "").into_response();
             response.headers().get(header::CONNECTION).cloned()
         };
         assert_eq!(connection(STOPPING), Some(HeaderValue::from_static("close")));

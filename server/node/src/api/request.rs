@@ -32,7 +32,7 @@ pub(super) async fn read_body_within(
         return Ok(Bytes::new());
     }
     let too_large = || {
-        Problem::new(
+        Problem::not_applied(
             StatusCode::PAYLOAD_TOO_LARGE,
             "too_large",
             format!("the body is larger than {bytes_max} bytes"),
@@ -64,7 +64,7 @@ pub(super) async fn read_body_within(
     };
     match tokio::time::timeout(span_max, collect).await {
         Ok(body) => body,
-        Err(_) => Err(Problem::new(
+        Err(_) => Err(Problem::not_applied(
             StatusCode::REQUEST_TIMEOUT,
             "body_too_slow",
             format!("the body did not come within {} s", span_max.as_secs()),
@@ -120,7 +120,7 @@ pub(super) async fn json_of<T: DeserializeOwned>(request: Request) -> Result<T, 
     let kind = head.headers.get(header::CONTENT_TYPE).map(|kind| kind.to_str().unwrap_or_default());
     if kind.is_some_and(|kind| !kind.starts_with("application/json")) {
         let detail = "the body must be JSON, with Content-Type: application/json";
-        return Err(Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "wrong_type", detail));
+        return Err(Problem::not_applied(StatusCode::UNSUPPORTED_MEDIA_TYPE, "wrong_type", detail));
     }
     let body = read_body(body, 64 << 10).await?;
     let body = if body.is_empty() { Bytes::from_static(b"{}") } else { body };

@@ -72,5 +72,5 @@ pub(super) fn position(id: impl Display) -> Event {
 /// The error when there are too many streams of one kind. `readers` names their clients, such as `watchers`.
 pub(super) fn too_many_streams(readers: &str) -> Problem {
     let detail = format!("this node already has the maximum number of {readers}");
-    Problem::new(StatusCode::TOO_MANY_REQUESTS, "overloaded", detail).retry_after_ms(1000)
+    Problem::not_applied(StatusCode::TOO_MANY_REQUESTS, "overloaded", detail).retry_after_ms(1000)
 }

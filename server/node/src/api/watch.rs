@@ -75,7 +75,7 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
 fn gone(compacted: Compacted) -> Problem {
     let detail =
         format!("{compacted}: list the keys, then watch from the index after the first page's Raft-Index");
-    Problem::new(StatusCode::GONE, "compacted", detail)
+    Problem::not_applied(StatusCode::GONE, "compacted", detail)
 }
 
 /// Sends the changes in parts. Each part is read after the previous one is sent, so that a slow client keeps

@@ -336,7 +336,7 @@ fn has_applied_nothing(reply: &Reply) -> bool {
 
 /// The failure of a request that may have taken effect, with this reason.
 fn outcome_unknown(why: &str) -> CallFailure {
-    CallFailure::Unknown(format!("{why}; it may have been done, or may still be: check before you retry"))
+    CallFailure::Unknown(format!("{why}; it may have been done, or may still be done later"))
 }
 
 impl Attempts {
@@ -380,6 +380,13 @@ impl Attempts {
         }
         let problem = ReportedProblem::of(&reply).at_address(node);
         if reply.status.is_redirection() {
+            // A proxy may have made another attempt before the one that is redirected.
+            if problem.outcome == ReportedEffect::Unknown {
+                if repeat == Repeat::IfNotApplied {
+                    return AfterAttempt::Fail(outcome_unknown(&problem.text()));
+                }
+                self.mark_outcome_unknown(repeat);
+            }
             return self.after_redirect(http, node, &reply, problem);
         }
         let pause = problem.retry_after_ms.map(Duration::from_millis);
@@ -447,7 +454,7 @@ impl Attempts {
         AfterAttempt::AskNext(None)
     }
 
-    /// Handles a redirect: the request had no effect yet.
+    /// Handles a redirect: the node has not executed the request.
     fn after_redirect(
         &mut self,
         http: &Http,

@@ -4,6 +4,7 @@ mod event_stream;
 mod feed;
 mod kv;
 mod metrics;
+mod outcomes;
 mod restart;
 mod watch;
 mod watch_cluster;

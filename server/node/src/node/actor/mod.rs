@@ -321,6 +321,9 @@ impl Actor {
             out.messages.clear();
         }
         for message in out.messages.drain(..) {
+            if matches!(message.body, Body::TimeoutNow) {
+                self.note_timeout_now(message.to);
+            }
             let progress = self.node.progress().find(|(id, _)| *id == message.to);
             let matched = progress.map_or(Index::ZERO, |(_, progress)| progress.match_index);
             self.peers

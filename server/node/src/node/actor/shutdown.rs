@@ -50,11 +50,10 @@ impl Actor {
         for (_, responder) in reads.into_values().flatten() {
             responder.tell(Err(Rejection::Stopping));
         }
-        for (_, responder) in snapshots {
-            responder.tell(Err(Rejection::Stopping));
-        }
-        for (_, responder) in transfers {
-            responder.tell(Err(Rejection::TransferFailed("this node stops before another one leads".into())));
+        // A snapshot may still reach the disk. A request without an answer has an unknown outcome.
+        drop(snapshots);
+        for (transfer, responder) in transfers {
+            responder.tell(Err(transfer.failure("this node stops before another one leads")));
         }
     }
 }

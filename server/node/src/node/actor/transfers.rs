@@ -14,8 +14,32 @@ pub(super) const STALL_MAX: Duration = Duration::from_millis(1000);
 /// The outcome of a transfer: the new leader and its term.
 type Transferred = Result<(NodeId, Term), Rejection>;
 
-/// The requests for another leader that wait for an answer, each with the leader that it names, if any.
-pub(super) type Transfers = Vec<(Option<NodeId>, Responder<Transferred>)>;
+/// The requests for another leader that wait for an answer.
+pub(super) type Transfers = Vec<(Transfer, Responder<Transferred>)>;
+
+/// A request for another leader.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Transfer {
+    /// The leader that the request names; `None` if any other node will do.
+    wanted: Option<NodeId>,
+    /// A TimeoutNow cannot be taken back: a paused node acts on it when it resumes.
+    has_sent_timeout_now: bool,
+}
+
+impl Transfer {
+    fn to(wanted: Option<NodeId>) -> Transfer {
+        Transfer { wanted, has_sent_timeout_now: false }
+    }
+
+    /// The answer if this node gives the transfer up.
+    pub(super) fn failure(self, why: &str) -> Rejection {
+        if self.has_sent_timeout_now {
+            Rejection::TransferInDoubt(why.into())
+        } else {
+            Rejection::TransferFailed(why.into())
+        }
+    }
+}
 
 /// The leader, as this node sees it, and the node to which it is handing leadership.
 #[derive(Clone, Copy, Debug)]
@@ -49,7 +73,7 @@ impl Actor {
             answer.tell(Err(Rejection::TransferFailed("there is no other voter".into())));
             return;
         };
-        self.waiting.transfers.push((to, answer));
+        self.waiting.transfers.push((Transfer::to(to), answer));
         self.step(Input::TransferLeadership(successor));
     }
 
@@ -60,6 +84,15 @@ impl Actor {
         candidates.max_by_key(|(_, progress)| (progress.match_index, progress.heard_at)).map(|(id, _)| id)
     }
 
+    /// Notes that a TimeoutNow goes to this node.
+    pub(super) fn note_timeout_now(&mut self, to: NodeId) {
+        for (transfer, _) in &mut self.waiting.transfers {
+            if transfer.wanted.is_none_or(|wanted| wanted == to) {
+                transfer.has_sent_timeout_now = true;
+            }
+        }
+    }
+
     /// Answers the requests for another leader whose outcome is known.
     pub(super) fn answer_ended_transfers(&mut self) {
         let seen = LeaderSeen {
@@ -68,10 +101,10 @@ impl Actor {
             leader: self.node.leader(),
             transferring_to: self.node.transferring_to(),
         };
-        for (wanted, answer) in std::mem::take(&mut self.waiting.transfers) {
-            match outcome(wanted, seen) {
+        for (transfer, answer) in std::mem::take(&mut self.waiting.transfers) {
+            match outcome(transfer, seen) {
                 Some(transferred) => answer.tell(transferred),
-                None => self.waiting.transfers.push((wanted, answer)),
+                None => self.waiting.transfers.push((transfer, answer)),
             }
         }
     }
@@ -97,8 +130,9 @@ impl Actor {
     }
 }
 
-/// The outcome of a transfer to `wanted`, or to any other node without it; `None` while it is not known.
-fn outcome(wanted: Option<NodeId>, seen: LeaderSeen) -> Option<Transferred> {
+/// The outcome of a transfer; `None` while it is not known.
+fn outcome(transfer: Transfer, seen: LeaderSeen) -> Option<Transferred> {
+    let wanted = transfer.wanted;
     let why_failed = if seen.role == RoleName::Leader {
         match seen.transferring_to {
             Some(to) if wanted.is_none_or(|wanted| wanted == to) => return None,
@@ -117,7 +151,7 @@ fn outcome(wanted: Option<NodeId>, seen: LeaderSeen) -> Option<Transferred> {
         }
         format!("{leader} was elected in its place, and leads in term {}", seen.term)
     };
-    Some(Err(Rejection::TransferFailed(why_failed.into())))
+    Some(Err(transfer.failure(&why_failed)))
 }
 
 #[cfg(test)]
@@ -141,21 +175,25 @@ mod tests {
 
     #[test]
     fn a_transfer_succeeds_only_if_its_target_leads() {
-        assert_eq!(outcome(Some(ONE), following(Some(ONE))), Some(Ok((ONE, Term(4)))));
-        assert!(has_failed(outcome(Some(ONE), following(Some(TWO)))));
-        assert_eq!(outcome(None, following(Some(TWO))), Some(Ok((TWO, Term(4)))), "anybody was asked for");
+        assert_eq!(outcome(Transfer::to(Some(ONE)), following(Some(ONE))), Some(Ok((ONE, Term(4)))));
+        assert!(has_failed(outcome(Transfer::to(Some(ONE)), following(Some(TWO)))));
+        assert_eq!(
+            outcome(Transfer::to(None), following(Some(TWO))),
+            Some(Ok((TWO, Term(4)))),
+            "anybody was asked for"
+        );
     }
 
     #[test]
     fn an_undecided_transfer_gets_no_answer_yet() {
-        assert_eq!(outcome(Some(ONE), leading(Some(ONE))), None);
-        assert_eq!(outcome(None, leading(Some(ONE))), None);
-        assert_eq!(outcome(Some(ONE), following(None)), None);
+        assert_eq!(outcome(Transfer::to(Some(ONE)), leading(Some(ONE))), None);
+        assert_eq!(outcome(Transfer::to(None), leading(Some(ONE))), None);
+        assert_eq!(outcome(Transfer::to(Some(ONE)), following(None)), None);
     }
 
     #[test]
     fn a_transfer_fails_if_the_leader_abandons_it_or_begins_another() {
-        assert!(has_failed(outcome(Some(ONE), leading(None))));
-        assert!(has_failed(outcome(Some(ONE), leading(Some(TWO)))));
+        assert!(has_failed(outcome(Transfer::to(Some(ONE)), leading(None))));
+        assert!(has_failed(outcome(Transfer::to(Some(ONE)), leading(Some(TWO)))));
     }
 }

@@ -194,6 +194,8 @@ pub enum Rejection {
     },
     /// A transfer of leadership failed, for this reason.
     TransferFailed(Arc<str>),
+    /// A transfer was given up for this reason, but its TimeoutNow may still start an election.
+    TransferInDoubt(Arc<str>),
     /// There is nothing to take a snapshot of.
     NothingToSnapshot,
     /// The system has no thread for a snapshot now.

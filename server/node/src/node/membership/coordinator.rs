@@ -104,12 +104,10 @@ impl Coordinator {
         }
         let lost = self.voters_without_disk(&change.add).await?;
         let entry = if lost.is_empty() {
-            self.node.change_members(change.clone()).await.map_err(|failure| match failure {
-                NodeFailure::Rejection(Rejection::Refused(Refusal::BadChange)) => {
-                    bad_change(&before, &change)
-                }
-                failure => ChangeError::Node(failure),
-            })?
+            match self.node.change_members(change.clone()).await {
+                Ok(entry) => entry,
+                Err(failure) => return Err(self.explain(failure, &before, &change).await),
+            }
         } else {
             self.take_votes_away(&lost).await?;
             self.change_after_another(&change).await.map_err(|failure| {
@@ -122,6 +120,27 @@ impl Coordinator {
             ChangeError::Node(failure).after(format!("the change is committed by entry {}", entry.index))
         })?;
         Ok(ChangedMembers { voters: status.voters, learners: status.learners, index: entry.index })
+    }
+
+    /// Says why the core has not completed a change, and which part of it has taken effect.
+    async fn explain(
+        &self,
+        failure: NodeFailure,
+        before: &ActorStatus,
+        change: &MembershipChange,
+    ) -> ChangeError {
+        match failure {
+            NodeFailure::Rejection(Rejection::Refused(Refusal::BadChange)) => bad_change(before, change),
+            // The core checks the majority again after it has made the new nodes learners.
+            NodeFailure::Rejection(Rejection::Refused(Refusal::MajorityMissing { .. })) => {
+                let error = ChangeError::Node(failure);
+                match self.node.status().await {
+                    Ok(now) if now.learners == before.learners => error,
+                    _ => error.after("the new nodes may have become learners".to_owned()),
+                }
+            }
+            _ => ChangeError::Node(failure),
+        }
     }
 }
 
