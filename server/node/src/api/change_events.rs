@@ -86,14 +86,14 @@ impl Piece {
             let key = json_text(key);
             let deleted = matches!(value, ValueChange::Deleted);
             let fields = format_args!(r#""index":{index},"key":{key},"deleted":{deleted}"#);
-            out = format!("event: change\nid: {index}\ndata: {{{fields}").into_bytes();
+            out = format!("event: change\ndata: {{{fields}").into_bytes();
         }
         let next = match value {
             ValueChange::Put(value) => push_value(&mut out, value, rest),
             ValueChange::Deleted => None,
         };
         if next.is_none() {
-            out.extend_from_slice(b"}\n\n");
+            out.extend_from_slice(format!("}}\nid: {index}\n\n").as_bytes());
         }
         Piece { bytes: out.into_boxed_slice().into(), next }
     }
@@ -119,7 +119,7 @@ mod tests {
     fn an_event_has_the_index_the_key_and_the_value_of_its_change() {
         let text = |change| String::from_utf8(pieces(&ChangeEvents::default(), &change).concat());
         let event = |fields: &str| {
-            Ok(format!("event: change\nid: 7\ndata: {{\"index\":7,\"key\":\"k\\n\",{fields}}}\n\n"))
+            Ok(format!("event: change\ndata: {{\"index\":7,\"key\":\"k\\n\",{fields}}}\nid: 7\n\n"))
         };
         let value = r"\u0000".repeat(100_000);
         assert_eq!(text(zeros(7, 100_000)), event(&format!(r#""deleted":false,"value":"{value}""#)));

@@ -1,4 +1,7 @@
 //! Server-sent events: the parts that all event streams share.
+//!
+//! The `id` is the last field of every event. Some clients note it as soon as they read it. If it came first, one that is
+//! cut off inside an event would resume after data that it never got.
 
 use std::fmt::Display;
 use std::time::Duration;
@@ -20,7 +23,7 @@ pub(super) const BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffer
 pub(super) struct Event(Box<dyn Iterator<Item = Bytes> + Send>);
 
 impl Event {
-    /// An event with these fields, such as `[("id", "7"), ("data", "{}")]`. Only `data` may have several lines.
+    /// An event with these fields, such as `[("data", "{}"), ("id", "7")]`. Only `data` may have several lines.
     pub(super) fn of(fields: &[(&str, &str)]) -> Event {
         let mut text = String::new();
         for (name, value) in fields {
@@ -34,11 +37,12 @@ impl Event {
 
     /// An event whose data is this one line. A long line is not copied.
     pub(super) fn of_line(id: &str, line: Bytes) -> Event {
-        let head = format!("id: {id}\ndata: ");
+        let head = Bytes::from_static(b"data: ");
+        let tail = Bytes::from(format!("\nid: {id}\n\n"));
         if line.len() <= PIECE_BYTES {
-            return Event::of_pieces(std::iter::once([head.as_bytes(), &line, b"\n\n"].concat().into()));
+            return Event::of_pieces(std::iter::once([head, line, tail].concat().into()));
         }
-        Event::of_pieces([head.into(), line, Bytes::from_static(b"\n\n")].into_iter())
+        Event::of_pieces([head, line, tail].into_iter())
     }
 
     pub(super) fn of_pieces(pieces: impl Iterator<Item = Bytes> + Send + 'static) -> Event {

@@ -149,5 +149,5 @@ fn position_of(watcher: &Watcher) -> Event {
 /// A client that loses its connection after this event continues with `next`.
 fn lagged(from: u64, oldest: u64, next: u64) -> Event {
     let data = format!(r#"{{"from":{from},"oldest":{oldest}}}"#);
-    Event::of(&[("id", &next.saturating_sub(1).to_string()), ("event", "lagged"), ("data", &data)])
+    Event::of(&[("event", "lagged"), ("data", &data), ("id", &next.saturating_sub(1).to_string())])
 }

@@ -57,12 +57,15 @@ impl Listener {
         line
     }
 
-    /// Returns the next block of lines, which is an event if it has data.
+    /// Returns the next block of lines, which is an event if it has data. Its id must come last.
     pub(crate) fn next(&mut self) -> Heard {
         let mut heard = Heard::default();
         Deadline::after(TIMEOUT, "more than keep-alive comments").repeat(|| {
             // The lines around a chunk of the body have no colon.
             match self.line().trim_end().split_once(": ") {
+                Some((field, _)) if !heard.id.is_empty() => {
+                    panic!("{field} follows the id, so a client that is cut off here would never get it")
+                }
                 Some(("id", id)) => heard.id = id.to_owned(),
                 Some(("event", name)) => heard.name = name.to_owned(),
                 Some(("data", data)) => heard.data = data.to_owned(),
