@@ -81,7 +81,6 @@ impl ClusterClient {
     /// # Errors
     /// [`CallFailure`] says whether the request was refused, had no effect, or may have taken effect.
     pub async fn snapshot(&self, node: &NodeUrl) -> Result<ReportedSnapshot, CallFailure> {
-        let mut alone = ClusterClient { nodes: vec![node.clone()], at: 0, ..self.clone() };
-        alone.call(&ApiRequest::post("/v1/snapshot".to_owned(), &json!({}))).await?.json()
+        self.pinned_to(node).call(&ApiRequest::post("/v1/snapshot".to_owned(), &json!({}))).await?.json()
     }
 }

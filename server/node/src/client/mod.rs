@@ -49,6 +49,8 @@ pub struct ClusterClient {
     taken: Vec<NodeUrl>,
     /// The index in `nodes` of the node to ask next: the leader, as far as this client knows.
     at: usize,
+    /// Whether the client stays with its one node, whichever others the answers name.
+    is_pinned: bool,
     timeout: Duration,
     report_wait: Option<fn(&str)>,
 }
@@ -68,7 +70,7 @@ impl ClusterClient {
     /// If `nodes` is empty.
     pub fn over(http: Http, nodes: Vec<NodeUrl>, timeout: Duration) -> ClusterClient {
         assert!(!nodes.is_empty(), "a client has no node to ask");
-        ClusterClient { http, nodes, taken: Vec::new(), at: 0, timeout, report_wait: None }
+        ClusterClient { http, nodes, taken: Vec::new(), at: 0, is_pinned: false, timeout, report_wait: None }
     }
 
     /// Keeps the client away from these URLs, even if a node names them.
@@ -79,6 +81,11 @@ impl ClusterClient {
     /// Makes a call that takes long pass to `report` what it waits for, every [`SILENT_WAIT_MAX`].
     pub fn reporting_waits(self, report: fn(&str)) -> ClusterClient {
         ClusterClient { report_wait: Some(report), ..self }
+    }
+
+    /// Returns a client that asks this node and no other, for requests whose result depends on the node.
+    pub fn pinned_to(&self, node: &NodeUrl) -> ClusterClient {
+        ClusterClient { nodes: vec![node.clone()], at: 0, is_pinned: true, ..self.clone() }
     }
 
     /// Returns a client of the same cluster that opens its own connections.

@@ -140,6 +140,7 @@ impl ClusterClient {
             let pause = match self.after_attempt(&mut attempts, &node, request, answer, left) {
                 AfterAttempt::Done(reply) => return Ok(reply),
                 AfterAttempt::Fail(failure) => return Err(failure),
+                AfterAttempt::AskLeader(_) | AfterAttempt::AskNext(_) if self.is_pinned => None,
                 AfterAttempt::AskLeader(leader)
                     if attempts.redirects < REDIRECTS_MAX && !self.taken.contains(&leader) =>
                 {

@@ -28,7 +28,8 @@ pub(super) async fn get(client: &mut ClusterClient, key: &str) -> anyhow::Result
 /// If no node answers.
 pub(super) async fn prefer_member(client: &mut ClusterClient) -> Result<(), CallFailure> {
     // A user who names one node wants the keys of that node.
-    if client.nodes().len() == 1 {
+    if let [node] = client.nodes() {
+        *client = client.pinned_to(node);
         return Ok(());
     }
     let mut best = match client.status().await {

@@ -4,11 +4,13 @@
 use std::fs::File;
 use std::process::{Command, Output, Stdio};
 
-use mini_raft_node::client::NodeUrl;
+use mini_raft_node::client::{ClusterClient, NodeUrl};
 use serde_json::Value;
 
 use crate::fake_nodes::{Act, fake, ok, problem};
-use crate::fixture::{BlockOn, Launch, Process, code, mini_raft, run, run_with_input, stderr, stdout};
+use crate::fixture::{
+    BlockOn, Launch, Process, TIMEOUT, code, mini_raft, run, run_with_input, stderr, stdout,
+};
 
 fn run_at(node: &NodeUrl, args: &[&str], input: &str) -> Output {
     run_with_input(&[args, &["--url", node.as_str()]].concat(), input)
@@ -204,5 +206,32 @@ fn every_shell_gets_its_completions() {
         let output = run(&["completions", shell]);
         assert_eq!(code(&output), 0);
         assert!(stdout(&output).contains("transfer"), "{shell}");
+    }
+}
+
+/// A node that cannot answer yet names the leader in its error, or the other nodes in its status.
+#[test]
+fn a_request_for_one_node_never_goes_to_another() {
+    let answer = ok(r#"{"index":1,"term":1,"items":[]}"#);
+    let (other, of_other) = fake(vec![answer.clone()]).block_on();
+    let names_leader = format!(r#"{{"code":"starting","outcome":"not_applied","leader_url":"{other}"}}"#);
+    let status = format!(
+        r#"{{"id":"node-0","role":"follower","term":1,"commit_index":1,"last_applied":1,"last_index":1,
+            "peers":[{{"id":"node-1","url":"{other}"}}]}}"#
+    );
+    for refusal in [Act::Answer(503, vec![], names_leader), problem(503, "starting", "not_applied")] {
+        let starting_node = || {
+            let (node, of_node) = fake(vec![refusal.clone(), answer.clone()]).block_on();
+            of_node.is(&status);
+            node
+        };
+        let node = starting_node();
+        let client = ClusterClient::new(vec![node.clone(), other.clone()], TIMEOUT);
+        client.snapshot(&node).block_on().expect("a snapshot");
+        for command in ["get", "list"] {
+            let read = run(&[command, "k", "--consistency", "stale", "--url", starting_node().as_str()]);
+            assert!(read.status.success(), "{read:?}");
+        }
+        assert_eq!(of_other.asked(), []);
     }
 }
