@@ -185,7 +185,8 @@ fn warn_of_nodes(started: &Started, dir: &Path) -> anyhow::Result<()> {
         let id = harmless(&status.id);
         let admit = format!("mini-raft members --add {id}{}", dir_argument(dir));
         pipe::to_stderr(&format!(
-            "note: {id} has lost its disk and does not vote: `{admit}` lets it vote again\n"
+            "note: {id} has lost its disk and does not vote. First check that the disk is mounted. If the data is lost, \
+             `{admit}` lets it vote again\n"
         ))?;
     }
     for failed in &started.failed {

@@ -1,7 +1,7 @@
 //! The address book: where the nodes are, as the log replicates it.
 //!
-//! A cluster has none until a node joins or moves. Until then its entries, snapshots and digests are those that
-//! released versions read.
+//! A cluster has none until a node joins, moves or replaces its disk. Until then its entries, snapshots and digests
+//! are those that released versions read.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +29,7 @@ pub struct Address {
     pub authority: String,
     /// The version of the book in which the node got this address.
     pub since: u64,
-    /// The disk with which the node joined; `None` if it came from `--peers`.
+    /// The disk with which the node joined or was admitted again; `None` for the first disk of a node from `--peers`.
     pub disk: Option<u64>,
     /// Whether the node is to become a voter when it has caught up.
     pub joining: bool,

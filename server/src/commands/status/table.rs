@@ -151,6 +151,12 @@ fn notes(view: &ClusterView, with_reasons: bool) -> Vec<String> {
             "chaos is enabled at {whom}: clients that may write can also cut off, pause and crash {these}"
         ));
     }
+    for status in view.answers().filter(|status| view.has_lost_its_disk(status)) {
+        notes.push(format!(
+            "first check that the disk of {} is mounted: once the node is added again, its former disk is refused",
+            harmless(&status.id)
+        ));
+    }
     notes
 }
 
@@ -292,6 +298,7 @@ mod tests {
             one_lost.contains("mini-raft members --add node-2 --dir '/nowhere/my cluster'"),
             "{one_lost}"
         );
+        assert!(one_lost.contains("first check that the disk of node-2 is mounted"), "{one_lost}");
         assert!(!one_lost.contains(start), "{one_lost}");
         let nobody_leads = text(vec![silent(0), node(1, ""), node(2, lost)], 80);
         assert!(!nobody_leads.contains("members --add") && nobody_leads.contains(start), "{nobody_leads}");

@@ -15,6 +15,39 @@ fn a_join_that_cannot_commit_retires_no_disk() {
     write_while_a_disk_is_remounted(EmptyNode::Joins);
 }
 
+/// The node that refuses the disk was down during the last write, so it cannot tell that the disk lacks anything.
+#[test]
+fn a_disk_that_an_operator_has_replaced_never_votes_again() {
+    for first_change in [None, Some("--learner"), Some("--remove")] {
+        let test = TestCluster::start(3, &[STEADY]);
+        let leader = test.leader().id;
+        let [witness, replaced]: [String; 2] = test.others(&leader).try_into().expect("two");
+        test.put("key", "old");
+        test.all_equal();
+        test.kill(&replaced);
+        fs::rename(test.data(&replaced), test.path("former")).expect("the disk is unmounted");
+        if let Some(flag) = first_change {
+            test.done(&["members", flag, &replaced]);
+        }
+        test.spawn_with(&replaced, &[STEADY]);
+        test.until(&replaced, "the end of the start", |status| status.loading.is_none());
+        test.done(&["members", "--add", &replaced]);
+        test.all_equal();
+        test.kill(&witness);
+        test.put("key", "new");
+
+        test.kill_together(&[&leader, &replaced]);
+        test.wipe(&replaced);
+        fs::rename(test.path("former"), test.data(&replaced)).expect("the disk is mounted");
+        test.spawn(&witness);
+        test.spawn(&replaced);
+        test.until_logged(&replaced, "has taken the place of");
+        test.until_ended(&replaced);
+        test.spawn(&leader);
+        assert_eq!(test.get("key").as_deref(), Some("new"), "{first_change:?}");
+    }
+}
+
 #[derive(PartialEq)]
 enum EmptyNode {
     Waits,

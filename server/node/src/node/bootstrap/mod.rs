@@ -103,8 +103,10 @@ pub(super) async fn run(
     let first_voters = match ask_until_decided(settings, recovered.disk_id, peer_auth, addresses).await {
         Start::LostDisk => {
             tracing::warn!(
-                "this node has lost its disk: it only learns until it is admitted again, with \
-                 `mini-raft members --add NODE`"
+                "this node has lost its disk: it only learns until it is admitted again. First check --data, and that \
+                 the disk is mounted. If the data is lost, run `mini-raft members --add {}`, which retires the former \
+                 disk for good",
+                settings.id
             );
             if !recorded.is_empty() {
                 disk.record_first_voters(Vec::new()).await;

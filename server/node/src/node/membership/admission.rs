@@ -1,4 +1,4 @@
-//! The cluster's part when a node joins or moves.
+//! The cluster's part when a node joins, moves, or gets a new disk.
 //!
 //! A request can be replayed. So before this node believes an applicant, it calls it back at its address.
 
@@ -104,6 +104,50 @@ impl Coordinator {
     async fn confirm_commits(&self) -> Result<(), ChangeError> {
         let unchanged = self.addresses().book().encode();
         self.node.write(unchanged).await.map(drop).map_err(ChangeError::BookNotCommitted)
+    }
+
+    /// Retires the former disks of a node that is about to get a vote, and returns whether there were any. One of them
+    /// could otherwise come back, and vote without the entries that the new disk has acknowledged.
+    ///
+    /// The node must have no vote now, so that the cluster commits the book without any of its disks.
+    pub(super) async fn retire_former_disks(&self, id: NodeId) -> Result<bool, ChangeError> {
+        let status = self.as_leader().await?;
+        let authority = self.addresses().authority_of(id).unwrap_or_default();
+        let url = self.addresses().url(&authority);
+        let applicant = match self.membership.identify(&authority).await {
+            Ok(found) if found.id == id => found,
+            Ok(found) => {
+                return Err(ChangeError::Unreachable(format!("{url} leads to {}, not to {id}", found.id)));
+            }
+            Err(CallError::OldVersion) => {
+                warn_of_former_disks(id);
+                return Ok(false);
+            }
+            Err(error) => return Err(ChangeError::Unreachable(format!("{id} at {url} {error}"))),
+        };
+        if self.is_registered(&applicant) {
+            return Ok(false);
+        }
+        let seen = match self.ask_members(&status, id).await {
+            Err(error) if error.is_refusal() && !self.addresses().book().exists() => {
+                warn_of_former_disks(id);
+                return Ok(false);
+            }
+            seen => seen?,
+        };
+        // A node that has had only one disk is no reason to give the cluster a book.
+        if former_disks(&self.addresses().book(), id, &applicant, &seen).is_empty() {
+            return Ok(false);
+        }
+        let first = first_addresses(&self.membership, &status.members(), id).await?;
+        self.call_back_at(&authority, &applicant).await?;
+        let mut book = self.next_book(&status, &applicant, &seen, first);
+        retire(&mut book, id, &applicant, &seen);
+        if let Some(address) = book.nodes.get_mut(&id) {
+            address.disk = Some(applicant.disk);
+        }
+        self.commit(&book).await?;
+        Ok(true)
     }
 
     /// Refuses a node that cannot join, or else returns the disks that the members have seen.
@@ -296,13 +340,17 @@ impl Coordinator {
 
     /// Makes sure that the applicant runs now, and that this node reaches it at its address.
     async fn call_back(&self, applicant: &Applicant) -> Result<(), ChangeError> {
-        let found = self.membership.identify(&applicant.authority).await;
+        self.call_back_at(&applicant.authority, applicant).await
+    }
+
+    async fn call_back_at(&self, authority: &str, applicant: &Applicant) -> Result<(), ChangeError> {
+        let found = self.membership.identify(authority).await;
         // This comes after the wait, during which a successor may have joined.
         if self.addresses().is_retired(applicant.disk) {
             return Err(ChangeError::Refused(REPLACED.to_owned()));
         }
         let own = self.membership.id;
-        let url = self.addresses().url(&applicant.authority);
+        let url = self.addresses().url(authority);
         let advice = "check --advertise-url and --listen";
         match found {
             Ok(found) if found == *applicant => Ok(()),
@@ -347,13 +395,23 @@ impl Coordinator {
 
 /// Notes the disks that a node has had, so that they cannot come back and speak in the name of its successor.
 fn retire(book: &mut AddressBook, id: NodeId, applicant: &Applicant, seen: &SeenDisks) {
-    let joined_with = book.nodes.get(&id).and_then(|address| address.disk);
-    let seen_with = seen.iter().filter(|(node, _)| *node == id).map(|(_, disk)| *disk);
-    for disk in seen_with.chain(joined_with) {
-        if disk != applicant.disk && !book.retired_disks.contains(&disk) {
-            book.retired_disks.push(disk);
-        }
-    }
+    let former = former_disks(book, id, applicant, seen);
+    book.retired_disks.extend(former);
     let excess = book.retired_disks.len().saturating_sub(RETIRED_MAX);
     book.retired_disks.drain(..excess);
+}
+
+/// The disks that the node `id` has had, except for the applicant's and those that are retired already.
+fn former_disks(book: &AddressBook, id: NodeId, applicant: &Applicant, seen: &SeenDisks) -> BTreeSet<u64> {
+    let joined_with = book.nodes.get(&id).and_then(|address| address.disk);
+    let seen_with = seen.iter().filter(|(node, _)| *node == id).map(|(_, disk)| *disk);
+    let all = seen_with.chain(joined_with);
+    all.filter(|disk| *disk != applicant.disk && !book.retired_disks.contains(disk)).collect()
+}
+
+/// The oldest release cannot read a book, but a cluster with such a node must still be able to change its voters.
+fn warn_of_former_disks(id: NodeId) {
+    tracing::warn!(
+        "a node runs an older version, so no former disk of {id} is retired: never start one again"
+    );
 }

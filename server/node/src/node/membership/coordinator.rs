@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use mini_raft_protocol::{Index, MembershipChange, NodeId, Refusal, RoleName};
+use mini_raft_protocol::{EntryId, Index, MembershipChange, NodeId, Refusal, RoleName};
 use tokio::sync::Mutex;
 
 use super::{Addresses, ChangeError, Membership, list_ids};
@@ -92,9 +92,6 @@ impl Coordinator {
     }
 
     /// Changes the configuration, for an operator or a join.
-    ///
-    /// To add a voter that has lost its disk takes two changes: the first takes its vote away, and the second makes
-    /// it a voter again.
     pub(super) async fn change(&self, change: MembershipChange) -> Result<ChangedMembers, ChangeError> {
         let before = self.status_if_known(&change.remove).await?;
         if before.role == RoleName::Leader {
@@ -103,23 +100,44 @@ impl Coordinator {
             tokio::time::sleep(self.election_timeout + NETWORK_DELAY_MAX).await;
         }
         let lost = self.voters_without_disk(&change.add).await?;
-        let entry = if lost.is_empty() {
-            match self.node.change_members(change.clone()).await {
-                Ok(entry) => entry,
-                Err(failure) => return Err(self.explain(failure, &before, &change).await),
-            }
-        } else {
-            self.take_votes_away(&lost).await?;
-            self.change_after_another(&change).await.map_err(|failure| {
-                let done =
-                    format!("only the first step is done, which took the vote of {} away", list_ids(&lost));
-                ChangeError::Node(failure).after(done)
-            })?
+        let mut done = Vec::new();
+        let entry = match self.take_steps(&change, &lost, &mut done).await {
+            Ok(entry) => entry,
+            Err(error) if !done.is_empty() => return Err(error.after(done.join(", and "))),
+            Err(ChangeError::Node(failure)) => return Err(self.explain(failure, &before, &change).await),
+            Err(error) => return Err(error),
         };
         let status = self.node.status().await.map_err(|failure| {
             ChangeError::Node(failure).after(format!("the change is committed by entry {}", entry.index))
         })?;
         Ok(ChangedMembers { voters: status.voters, learners: status.learners, index: entry.index })
+    }
+
+    /// Takes the steps of a change, and describes in `done` those that stay in effect if a later one fails.
+    ///
+    /// To add a voter that has `lost` its disk takes three steps: it loses its vote, its former disk is retired, and it
+    /// becomes a voter again. A learner or a removed node may have a former disk too.
+    async fn take_steps(
+        &self,
+        change: &MembershipChange,
+        lost: &[NodeId],
+        done: &mut Vec<String>,
+    ) -> Result<EntryId, ChangeError> {
+        if !lost.is_empty() {
+            self.take_votes_away(lost).await?;
+            done.push(format!("the vote of {} is taken away", list_ids(lost)));
+        }
+        let voters = self.node.status().await?.voters;
+        for &id in change.add.iter().filter(|id| !voters.contains(id)) {
+            if self.retire_former_disks(id).await? {
+                done.push(format!("the former disk of {id} is retired"));
+            }
+        }
+        if done.is_empty() {
+            Ok(self.node.change_members(change.clone()).await?)
+        } else {
+            Ok(self.change_after_another(change).await?)
+        }
     }
 
     /// Says why the core has not completed a change, and which part of it has taken effect.

@@ -52,10 +52,8 @@ impl Coordinator {
             if status.role != RoleName::Leader {
                 return Ok(Vec::new());
             }
-            let is_voter = is_voter(&status, id);
-            let reported =
-                self.fetch_status(id, deadline, |status| !is_voter || !status.is_reading()).await?;
-            if !reported.forgetful || !is_voter {
+            let reported = self.fetch_status(id, deadline).await?;
+            if !reported.forgetful || !is_voter(&status, id) {
                 continue;
             }
             // The leader acts only on what the node said in an authenticated message.
@@ -108,17 +106,12 @@ impl Coordinator {
         status.progress.iter().any(|peer| peer.id == id && peer.forgetful)
     }
 
-    /// Asks the node for its status until it has started, and the status tells enough.
-    async fn fetch_status(
-        &self,
-        id: NodeId,
-        deadline: Instant,
-        tells_enough: impl Fn(&NewVoterStatus) -> bool,
-    ) -> Result<NewVoterStatus, ChangeError> {
+    /// Asks the node for its status until it has started, and has read its directory.
+    async fn fetch_status(&self, id: NodeId, deadline: Instant) -> Result<NewVoterStatus, ChangeError> {
         let authority = self.addresses().authority_of(id).unwrap_or_default();
         loop {
             let why = match self.request_status(&authority).await {
-                Ok(Some(reported)) if tells_enough(&reported) => return Ok(reported),
+                Ok(Some(reported)) if !reported.is_reading() => return Ok(reported),
                 Ok(_) if Instant::now() < deadline => {
                     sleep(POLL_INTERVAL).await;
                     continue;
