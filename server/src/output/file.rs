@@ -144,7 +144,11 @@ impl OutputFile {
         let can_be_followed = matches!(self.content, Content::Trace | Content::Recording);
         match fs::metadata(&self.path) {
             // A backup is always a new file, so it is never written into the earlier one.
-            Ok(_) if self.content == Content::Backup => {}
+            Ok(earlier) if self.content == Content::Backup => {
+                // A rename ignores the file's permissions. So does root, who often makes the backups.
+                ensure!(!earlier.permissions().readonly(), "it is write-protected; name another file");
+                File::options().append(true).open(&self.path)?;
+            }
             Ok(earlier) => {
                 // This also refuses a folder, and a write-protected file, which a rename would replace.
                 let file = File::options().append(true).open(&self.path)?;

@@ -7,7 +7,7 @@ use std::process::{Command, Output};
 use rustix::process::Signal;
 use tempfile::TempDir;
 
-use crate::fixture::{Launch, PROGRAM, code, stderr, stdout, until};
+use crate::fixture::{Launch, PROGRAM, TestCluster, code, stderr, stdout, until};
 
 /// Its expectation fails.
 const SCENARIO: &str = r#"{"version":1,"nodes":3,"until_ms":1000,"expect":[{"leader":false}]}"#;
@@ -160,4 +160,17 @@ fn a_replaced_file_keeps_its_permissions_and_a_new_one_follows_the_umask() {
         let file = folder.0.path().join(name).metadata().expect("a file");
         assert_eq!(file.permissions().mode() & 0o777, mode, "{name}");
     }
+}
+
+#[test]
+fn a_write_protected_backup_is_not_replaced() {
+    let test = TestCluster::start(1, &[]);
+    test.done(&["backup", "kv.backup"]);
+    let file = test.path("kv.backup");
+    fs::set_permissions(&file, fs::Permissions::from_mode(0o400)).expect("it is protected");
+    let before = fs::read(&file).expect("a backup");
+    test.put("k", "v");
+    let refused = test.run(&["backup", "kv.backup"]);
+    assert!(code(&refused) == 2 && stderr(&refused).contains("write-protected"), "{refused:?}");
+    assert_eq!(fs::read(&file).expect("a backup"), before);
 }
