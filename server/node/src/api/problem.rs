@@ -5,6 +5,7 @@ use axum::Json;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use mini_raft_protocol::{Index, NodeId, Refusal, Term};
+use percent_encoding::{CONTROLS, utf8_percent_encode};
 use serde::Serialize;
 
 use super::App;
@@ -273,6 +274,8 @@ impl Problem {
                     let detail = format!("{leader} is the leader: ask it, or add ?forward=true");
                     let mut problem = Problem::not_applied(StatusCode::TEMPORARY_REDIRECT, "not_leader", detail);
                     problem.0.leader = Some(leader);
+                    // curl sends a query such as `?prefix=ü` as it is, but a `Location` must be ASCII.
+                    let path = utf8_percent_encode(path, CONTROLS);
                     problem.0.location = Some(format!("{url}{path}"));
                     problem.0.leader_url = Some(url);
                     problem

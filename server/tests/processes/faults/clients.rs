@@ -228,3 +228,18 @@ fn with_the_token_or_a_session_all_nodes_serve_a_client() {
         }
     }
 }
+
+/// After a redirect, the client would not send its token to the leader.
+#[test]
+fn a_follower_forwards_a_request_whose_target_is_not_ascii() {
+    let test = TestCluster::with_token(3, &[STEADY]);
+    test.put("ü", "found");
+    let follower = test.url(&test.others(&test.leader().id)[0]);
+    for target in ["/v1/kv?prefix=ü", "/v1/kv/ü"] {
+        let mut stream = connect(&follower);
+        write!(stream, "GET {target} HTTP/1.0\r\nHost: localhost\r\nAuthorization: Bearer {TOKEN}\r\n\r\n")
+            .expect("it is sent");
+        assert_eq!(status(&mut stream), 200, "{target}");
+        assert!(until_closed(&mut stream).contains("found"), "{target}");
+    }
+}
