@@ -16,7 +16,9 @@ use mini_raft_node::client::Http;
 use crate::access::TokenFile;
 use crate::commands::start::this_program;
 use crate::interrupt::{Interrupted, interrupted};
-use crate::output::text::{Style, counted, harmless, harmless_lines, json_text, thousands};
+use crate::output::text::{
+    Style, counted, hang, harmless, harmless_lines, json_text, thousands, width_of_stdout,
+};
 use crate::output::{pipe, waits};
 use crate::{FAILED, OutputFormat, runtime};
 
@@ -81,7 +83,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     };
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => json_text(&report),
-        OutputFormat::Text => as_text(&report, Style::of_stdout()),
+        OutputFormat::Text => as_text(&report, Style::of_stdout(), width_of_stdout()),
     })?;
     Ok(if report.ok { ExitCode::SUCCESS } else { ExitCode::from(FAILED) })
 }
@@ -191,12 +193,12 @@ fn describe_progress(moment: &ChaosProgress<'_>) -> String {
     format!("{writes} acknowledged, {faults}; {}", harmless(moment.what))
 }
 
-fn as_text(report: &ChaosReport, style: Style) -> String {
+fn as_text(report: &ChaosReport, style: Style, width: usize) -> String {
     let seconds = report.duration_ms as f64 / 1000.0;
     let operations = &report.operations;
-    let mut lines = vec![
+    let figures = [
         format!(
-            "{seconds:.1} s with seed {}: {} and {} answered, {} refused, {} of unknown outcome",
+            "{seconds:.1} s with seed {}: {} and {} answered\n{} refused, {} of unknown outcome",
             report.seed,
             counted(operations.writes, "write", "writes"),
             counted(operations.reads, "read", "reads"),
@@ -211,12 +213,19 @@ fn as_text(report: &ChaosReport, style: Style) -> String {
             counted(report.read_back.acknowledged, "write", "writes"),
         ),
     ];
+    let mut lines: Vec<String> = figures.iter().map(|text| fitted(text, width)).collect();
     if report.ok {
         let good = "nothing lost: every history is linearizable, all nodes hold the same";
-        lines.push(style.good(good));
+        lines.push(style.good(&fitted(good, width)));
     }
-    lines.extend(report.problems.iter().map(|problem| style.bad(&harmless_lines(problem))));
+    lines.extend(report.problems.iter().map(|problem| style.bad(&fitted(&harmless_lines(problem), width))));
     lines.iter().map(|line| format!("{line}\n")).collect()
+}
+
+/// Breaks long lines between words. A terminal would break them anywhere, even inside a number.
+fn fitted(text: &str, width: usize) -> String {
+    let lines: String = text.lines().map(|line| hang("", 0, line, width)).collect();
+    lines.trim_end().to_owned()
 }
 
 fn faults_as_text(report: &ChaosReport) -> String {
@@ -225,7 +234,7 @@ fn faults_as_text(report: &ChaosReport) -> String {
     let median = waits.get(waits.len() / 2);
     let longest = waits.last();
     format!(
-        "{} ({} processes), {}, {}; {}; served again after {} ms at the median, {} ms at most",
+        "{} ({} processes), {}, {}; {}\nserved again after {} ms at the median, {} ms at most",
         counted(fault_count(report, ChaosFaultKind::Kill), "kill", "kills"),
         report.kills,
         counted(fault_count(report, ChaosFaultKind::Pause), "pause", "pauses"),
@@ -238,4 +247,21 @@ fn faults_as_text(report: &ChaosReport) -> String {
 
 fn fault_count(report: &ChaosReport, kind: ChaosFaultKind) -> u64 {
     report.faults.iter().filter(|fault| fault.kind == kind).count() as u64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_report_fits_the_terminal_and_keeps_its_numbers_whole() {
+        let mut report = ChaosReport { seed: u64::MAX, ..ChaosReport::default() };
+        report.operations.writes = 123_456_789;
+        report.problems.push("lost ".repeat(30));
+        for width in [40, 80] {
+            let text = as_text(&report, Style::plain(), width);
+            assert!(text.lines().all(|line| line.len() <= width), "{text}");
+            assert!(text.contains("123,456,789"), "{text}");
+        }
+    }
 }
