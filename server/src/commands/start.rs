@@ -150,7 +150,8 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
     if args.no_client_token {
         cluster.ask_for_no_token()?;
     }
-    let mut has_new_flags = !args.flags.is_empty();
+    let asks_only_for_chaos = args.flags == ["--enable-chaos"];
+    let mut has_new_flags = !args.flags.is_empty() && !asks_only_for_chaos;
     if let Some(file) = &args.client_token_file
         && !args.no_client_token
         && !names_token
@@ -162,6 +163,7 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
         runtime::block_on(cluster.start(args.timeout, &mut |progress| bar.set_message(harmless(progress))));
     bar.finish_and_clear();
     let started = started.map_err(|error| with_damage_warning(error, &cluster))?;
+    has_new_flags |= asks_only_for_chaos && started.view.answers().any(|status| !status.chaos);
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => started_as_json(&cluster, &started),
         OutputFormat::Text => started_as_text(&cluster, &started, &args.dir, Style::of_stdout()),

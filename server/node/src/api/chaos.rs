@@ -1,11 +1,11 @@
-//! `/v1/chaos/*`: faults on demand. These paths exist only with `--enable-chaos`.
+//! `/v1/chaos/*`: faults on demand. Without `--enable-chaos`, these paths answer 404.
 
 use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
-use axum::routing::post;
+use axum::routing::{any, post};
 use mini_raft_protocol::NodeId;
 use serde::Deserialize;
 
@@ -24,6 +24,21 @@ pub(super) fn router() -> Router<App> {
         .route("/v1/chaos/delay", post(delay))
         .route("/v1/chaos/pause", post(pause))
         .route("/v1/chaos/crash", post(crash))
+}
+
+/// The routes of a node without `--enable-chaos`.
+pub(super) fn disabled_router() -> Router<App> {
+    Router::new().route("/v1/chaos/{fault}", any(async |State(app): State<App>| disabled(&app)))
+}
+
+/// Says that this node lacks the flag, which is easily lost at a restart.
+pub(super) fn disabled(app: &App) -> Problem {
+    let detail = format!(
+        "{} runs without --enable-chaos, which holds for one start only. Restart it with that flag, for example with \
+         `mini-raft stop` and then `mini-raft start -- --enable-chaos`",
+        app.id()
+    );
+    Problem::not_applied(StatusCode::NOT_FOUND, "not_found", detail)
 }
 
 /// The links to and from these peers; all links if none is named.

@@ -19,7 +19,7 @@ use serde::Deserialize;
 use super::problem::Problem;
 use super::request::{options_of, read_body};
 use super::sse::Event;
-use super::{App, forward, sse};
+use super::{App, chaos, forward, sse};
 use crate::client::ReportedPeer;
 use crate::recording;
 use crate::store::command::VALUE_MAX;
@@ -88,9 +88,11 @@ pub(super) async fn relay(
         let detail = format!("{node:?} is not a node of this cluster");
         return Problem::not_applied(StatusCode::NOT_FOUND, "not_found", detail).into_response();
     };
-    let is_relayed = RELAYED.contains(&path.as_str())
-        || path.starts_with("kv/")
-        || (app.identity.chaos && path.starts_with("chaos/"));
+    let is_chaos = path.starts_with("chaos/");
+    if is_chaos && !app.identity.chaos {
+        return chaos::disabled(&app).into_response();
+    }
+    let is_relayed = RELAYED.contains(&path.as_str()) || path.starts_with("kv/") || is_chaos;
     let uri = if is_relayed { relayed_uri(request.uri(), &url) } else { None };
     let Some(uri) = uri else {
         let detail = "this node does not relay requests for this path";

@@ -146,7 +146,7 @@ struct ApiIdentity {
     addresses: Addresses,
     /// Further names under which clients reach this node.
     public: PublicNames,
-    /// Whether `/v1/chaos` exists.
+    /// Whether `/v1/chaos` is enabled.
     chaos: bool,
     /// `https` if this node speaks TLS, and otherwise `http`.
     scheme: &'static str,
@@ -260,7 +260,7 @@ impl App {
 /// All routes. A layer applies only to the routes above it, so their order decides which are forwarded to the leader,
 /// and which need a token.
 fn router(app: App) -> Router {
-    let mut clients = Router::new()
+    let clients = Router::new()
         .route("/v1/kv", get(kv::list))
         .route("/v1/kv/", get(kv::list))
         .route(kv::ROUTE_OF_A_KEY, get(kv::get).put(kv::put).delete(kv::delete))
@@ -281,10 +281,9 @@ fn router(app: App) -> Router {
         .route("/version", get(status::version))
         .route("/metrics", get(metrics::metrics))
         .route("/v1/openapi.json", get(openapi::document));
-    if app.identity.chaos {
-        clients = clients.merge(chaos::router());
-    }
+    let faults = if app.identity.chaos { chaos::router() } else { chaos::disabled_router() };
     let clients = clients
+        .merge(faults)
         .route_layer(middleware::from_fn_with_state(app.clone(), client_auth::check))
         // These need no token: they say only whether the node works, and the page has no data in it.
         .route("/livez", get(status::livez))

@@ -186,7 +186,9 @@ fn commands(view: &ClusterView, target: &ClusterTarget) -> Vec<(String, String)>
         && let Some(dir_argument) = target.dir_argument()
     {
         let whom = if down.len() == view.nodes.len() { "it".to_owned() } else { down.join(", ") };
-        commands.push((format!("mini-raft start{dir_argument}"), format!("to start {whom}")));
+        // This flag holds for one start only.
+        let flags = if view.answers().any(|status| status.chaos) { " -- --enable-chaos" } else { "" };
+        commands.push((format!("mini-raft start{dir_argument}{flags}"), format!("to start {whom}")));
     }
     // Without a leader, no node can be admitted.
     if view.has_ready_leader() {
@@ -302,6 +304,8 @@ mod tests {
         assert!(!one_lost.contains(start), "{one_lost}");
         let nobody_leads = text(vec![silent(0), node(1, ""), node(2, lost)], 80);
         assert!(!nobody_leads.contains("members --add") && nobody_leads.contains(start), "{nobody_leads}");
+        let with_chaos = text(vec![node(0, r#","chaos":true"#), node(1, ""), silent(2)], 80);
+        assert!(with_chaos.contains(&format!("{start} -- --enable-chaos")), "{with_chaos}");
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! What a node says after a restart, before it has heard a leader.
 
+use mini_raft_node::client::ApiRequest;
+
 use super::event_stream::Listener;
 use crate::fixture::{STEADY, TestCluster, problem, until};
 
@@ -78,4 +80,17 @@ fn a_write_that_a_node_has_missed_while_it_was_down_is_not_new() {
     test.kill_together(&test.others("node-0"));
     start_alone(&test);
     assert!(watch_until_a_new_write(&test), "a change was left out");
+}
+
+#[test]
+fn a_node_without_the_flag_for_chaos_says_so() {
+    let test = TestCluster::start(1, &[]);
+    for path in ["/v1/chaos/crash", "/v1/cluster/node-0/chaos/crash"] {
+        let reply = test.ask("node-0", &ApiRequest::post(path.to_owned(), &serde_json::json!({})));
+        assert_eq!(reply.status, 404);
+        assert!(
+            String::from_utf8_lossy(&reply.body).contains("node-0 runs without --enable-chaos"),
+            "{reply:?}"
+        );
+    }
 }
