@@ -142,7 +142,7 @@ liveTest("A crashed leader is replaced, the page can go back to its term, and th
 
 liveTest("When the node that serves the page crashes, the page can move to another node", async ({ page, by }) => {
   await choose(page, by, "Crash");
-  await page.getByRole("link", { name: "Ask another node" }).click();
+  await page.getByRole("link", { name: /^Watch from/ }).first().click();
   await page.waitForURL((url) => url.origin !== urls[by]);
   await page.locator('[data-source="live"]').waitFor();
   await leader(page);
@@ -161,4 +161,36 @@ liveTest("A link that is cut in the page is cut between the real processes", asy
   await cutIs(page, name, next.name, false);
   await clickLane(page, next.name, name);
   await becomes(page, name, { role: "follower", term: next.term });
+});
+
+liveTest("Without a connection, the page names no leader, gives no verdict, and offers the other nodes", async ({ page }) => {
+  const { name } = await leader(page);
+  await page.goto(urls[name]);
+  await page.getByRole("tab", { name: "Dashboard" }).click();
+  const crowns = page.locator(".node-crown:visible");
+  await crowns.waitFor();
+  await choose(page, name, "Crash");
+  await page.locator('[data-health="unknown"]').waitFor();
+  await crowns.waitFor({ state: "detached" });
+  assert.ok(await page.locator(".caption").isHidden());
+  const links = page.locator(".stage").getByRole("link", { name: /^Watch from/ });
+  const others = NODES.filter((other) => other !== name).map((other) => urls[other]);
+  assert.deepEqual(await links.evaluateAll((all) => all.map((link) => link.origin)), others);
+
+  await start();
+  await page.locator('[data-health="healthy"]').waitFor();
+  assert.equal(await links.count(), 0);
+});
+
+liveTest("The dashboard counts the writes of other clients, and the tab Data shows their values whole", async ({ page }) => {
+  const { name } = await leader(page);
+  for (let count = 1; count <= 30; count++) {
+    await fetch(`${urls[name]}/v1/kv/port`, { method: "PUT", body: `Kristiansand harbour ${count}` });
+  }
+  await page.getByRole("tab", { name: "Dashboard" }).click();
+  await page.getByText("30 in all, from all clients").waitFor();
+  await page.getByText("Avg latency, this tab").waitFor();
+  await page.getByRole("tab", { name: "Data" }).click();
+  const value = page.locator(`.state-table [data-kv="${name}:port"] span`);
+  assert.ok(await value.evaluate((cell) => cell.scrollWidth <= cell.clientWidth && cell.scrollHeight <= cell.clientHeight + 1));
 });

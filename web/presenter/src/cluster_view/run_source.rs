@@ -56,6 +56,9 @@ impl RunSource {
             | ClusterMsg::HealBoth(..)
             | ClusterMsg::HealAll
             | ClusterMsg::Partition(_) => why_no_faults,
+            ClusterMsg::Restart(_) if matches!(self, RunSource::Live { chaos: true, .. }) => {
+                text::live::NO_RESTART_WITH_CHAOS.get()
+            }
             ClusterMsg::Restart(_) => text::live::NO_RESTART.get(),
             ClusterMsg::Resume(_) => text::live::NO_RESUME.get(),
             ClusterMsg::Drop(_)

@@ -16,9 +16,15 @@ pub const NOBODY_TO_ASK: Phrase = phrase!(
 pub const PAST: Phrase =
     phrase!("This moment is in the past, and you cannot change it. Return to the present first.");
 /// The reason why faults are impossible: the nodes run without `--enable-chaos`.
-pub const NO_CHAOS: Phrase = phrase!("Start the nodes with --enable-chaos to do this from here.");
+pub const NO_CHAOS: Phrase = phrase!(
+    "This node runs without --enable-chaos. Run mini-raft stop and mini-raft start -- --enable-chaos, \
+     then reload the page."
+);
 /// The reason why the page cannot restart a node: it cannot start a process.
 pub const NO_RESTART: Phrase = phrase!("Start its process where it ran, for example with mini-raft start.");
+/// The same for a cluster with `--enable-chaos`. That flag holds for one start only.
+pub(crate) const NO_RESTART_WITH_CHAOS: Phrase =
+    phrase!("Start its process where it ran, for example with mini-raft start -- --enable-chaos.");
 /// The reason why the page cannot resume a paused node: the pause ends by itself.
 pub const NO_RESUME: Phrase = phrase!("The pause ends by itself.");
 /// The reason why settings are fixed that only a simulation can change.

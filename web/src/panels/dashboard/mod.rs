@@ -19,11 +19,28 @@ pub fn Dashboard() -> impl IntoView {
     let run = use_run();
     let cluster = run.view(Refresh::Event, |session| overview(session.analysis()));
     let metrics = run.view(Refresh::Text, metrics);
+    let is_lost = run.view(Refresh::Event, |session| session.live.is_lost() && session.run().is_recording());
     view! {
         <div class="dashboard">
-            <Cluster view=cluster/>
-            <LastMinute view=metrics/>
+            <Show when=move || !is_lost.get() fallback=NoVerdict>
+                <Cluster view=cluster/>
+                <LastMinute view=metrics/>
+            </Show>
         </div>
+    }
+}
+
+/// Stands in for the figures of a real cluster while the page has no connection to it.
+#[component]
+fn NoVerdict() -> impl IntoView {
+    view! {
+        <section>
+            <h2>"Cluster overview"</h2>
+            <p class="health" data-health="unknown">
+                <b>"No connection"</b>
+                <span>"the state of the cluster is unknown"</span>
+            </p>
+        </section>
     }
 }
 

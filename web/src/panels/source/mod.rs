@@ -1,6 +1,7 @@
 //! The source of what the page shows: a simulation, a recording or a real cluster. Includes the buttons for watching
 //! the cluster and for returning to the present.
 
+mod lost;
 #[cfg(test)]
 mod tests;
 
@@ -10,6 +11,7 @@ use mini_raft_presenter::msg::PlaybackMsg;
 use mini_raft_presenter::panels::source::view::source_view;
 use mini_raft_presenter::t;
 
+pub use self::lost::LostConnection;
 use crate::browser::{Connection, language, use_connection};
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run};
 
@@ -30,7 +32,6 @@ pub fn Source() -> impl IntoView {
             dispatcher.send(msg);
         }
     };
-    let fallback_url = Memo::new(move |_| view.read().fallback_url.clone());
     // A `title` has the language of its element, so the children name their own.
     view! {
         <span
@@ -51,9 +52,6 @@ pub fn Source() -> impl IntoView {
                 <button lang=language() type="button" aria-haspopup="dialog" on:click=move |_| dialogs.open(Dialog::SignIn)>
                     {t!("Sign in")}
                 </button>
-            </Show>
-            <Show when=move || !fallback_url.read().is_empty()>
-                <a lang=language() href=move || fallback_url.get()>{t!("Ask another node")}</a>
             </Show>
         </span>
     }

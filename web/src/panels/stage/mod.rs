@@ -52,6 +52,7 @@ pub use self::still::StillStage;
 use self::tap::Tap;
 use self::waiting::{OpenMenu, Waiting, WaitingMenu};
 use crate::panels::lesson::SkipToLesson;
+use crate::panels::source::LostConnection;
 use crate::state::{Refresh, deduplicated, effect, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_press, named, target_of, watch_size};
 
@@ -95,6 +96,7 @@ pub fn Stage() -> impl IntoView {
                 on:pointerup:capture=move |event| drop(tap.intercept(&event))
                 on:click:capture=move |click| tap.end(&click)
             >
+                <LostConnection/>
                 <Drawing stage scene focus_menu is_drawing waiting open/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
                 <SkipToLesson/>

@@ -123,7 +123,7 @@ fn Value(
             data-down=move || text().is_none().then(|| (!is_up()).to_string())
             title=text
         >
-            {move || text().unwrap_or_else(|| if is_up() { "–" } else { "" }.into())}
+            <span>{move || text().unwrap_or_else(|| if is_up() { "–" } else { "" }.into())}</span>
         </td>
     }
 }

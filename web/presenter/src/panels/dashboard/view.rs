@@ -18,6 +18,13 @@ const SPARK_WIDTH: f64 = 100.0;
 const SPARK_HEIGHT: f64 = 18.0;
 const SPARK_BOTTOM: f64 = 19.0;
 
+const SECOND: Micros = Micros::from_millis(1_000);
+
+/// The names of the metrics that cover less on a real cluster than in a simulation.
+const OPERATIONS: &str = "Operations/sec";
+const LATENCY: &str = "Avg latency";
+const ELECTIONS: &str = "Leader elections";
+
 /// The state of a cluster and its nodes.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Overview {
@@ -100,9 +107,38 @@ pub struct MetricRow {
 /// Returns the metrics of the last minute.
 pub fn metrics(session: &PageSession) -> MetricsTable {
     let metrics = session.run().present().metrics().view(session.world().now());
-    MetricsTable {
-        window: format!("last {} s", metrics.window.0.div_ceil(1_000_000)),
-        rows: metric_rows(&metrics),
+    let rows = if session.live.is_watched() { live_rows(session, &metrics) } else { metric_rows(&metrics) };
+    MetricsTable { window: format!("last {} s", metrics.window.0.div_ceil(1_000_000)), rows }
+}
+
+/// Returns the metrics of a real cluster. The page sees the writes of all clients in the log, but it sees reads, failures
+/// and latencies only of its own requests.
+fn live_rows(session: &PageSession, metrics: &MetricsView) -> Vec<MetricRow> {
+    let mut rows = vec![writes_row(session, metrics)];
+    for mut row in metric_rows(metrics) {
+        match row.name {
+            OPERATIONS => row.name = "Operations/sec, this tab",
+            LATENCY => row.name = "Avg latency, this tab",
+            ELECTIONS => row.note = format!("{} seen by this tab", text::count(metrics.elections_in_all)),
+            _ => {}
+        }
+        rows.push(row);
+    }
+    rows
+}
+
+fn writes_row(session: &PageSession, metrics: &MetricsView) -> MetricRow {
+    let now = session.world().now();
+    let writes = session.live.writes_between(now - metrics.window, now);
+    let per_second = writes as f64 * SECOND.0 as f64 / metrics.window.max(SECOND).0 as f64;
+    MetricRow {
+        name: "Writes/sec",
+        value: format!("{per_second:.1}"),
+        note: format!("{} in all, from all clients", text::count(writes)),
+        bar: None,
+        spark: sparkline(&metrics.seconds, |second| {
+            session.live.writes_between(second.start, second.start + SECOND) as f64
+        }),
     }
 }
 
@@ -112,7 +148,7 @@ pub(super) fn metric_rows(metrics: &MetricsView) -> Vec<MetricRow> {
     let busiest = seconds.iter().map(|second| second.operations).max().unwrap_or(0);
     vec![
         MetricRow {
-            name: "Operations/sec",
+            name: OPERATIONS,
             value: format!("{:.1}", metrics.operations_per_second),
             note: match metrics.failures {
                 0 => format!("{} in all", text::count(metrics.operations)),
@@ -122,14 +158,14 @@ pub(super) fn metric_rows(metrics: &MetricsView) -> Vec<MetricRow> {
             spark: sparkline(seconds, |second| second.operations as f64),
         },
         MetricRow {
-            name: "Avg latency",
+            name: LATENCY,
             value: latency(metrics.latency_average),
             note: format!("99 % within {}", latency(metrics.latency_p99)),
             bar: Some(fraction(millis(metrics.latency_average), millis(metrics.latency_p99))),
             spark: sparkline(seconds, |second| millis(second.latency_average)),
         },
         MetricRow {
-            name: "Leader elections",
+            name: ELECTIONS,
             value: text::count(metrics.elections),
             note: format!("{} since the start", text::count(metrics.elections_in_all)),
             bar: None,
@@ -168,7 +204,7 @@ fn latency(span: Option<Micros>) -> String {
     span.map_or_else(|| "–".to_owned(), text::span)
 }
 
-fn sparkline(seconds: &[SecondView], value: fn(&SecondView) -> f64) -> String {
+fn sparkline(seconds: &[SecondView], value: impl Fn(&SecondView) -> f64) -> String {
     // The last second is not over yet, so its low counts would look like a fall.
     let complete = seconds.len().saturating_sub(1);
     spark(seconds[..complete].iter().map(value))

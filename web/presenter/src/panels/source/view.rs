@@ -16,8 +16,8 @@ pub struct SourceView {
     pub is_about_english: bool,
     /// Whether the page has lost the connection to the watched cluster.
     pub is_lost: bool,
-    /// The address of another node to watch the cluster from, if the connection is lost. Empty otherwise.
-    pub fallback_url: String,
+    /// The other nodes to watch the cluster from, with their addresses, if the connection is lost. Empty otherwise.
+    pub other_nodes: Vec<(u32, String)>,
 }
 
 /// Names and describes the kind of run: a simulation, a recording, a message log, or a live cluster.
@@ -53,6 +53,6 @@ pub fn source_view(session: &PageSession) -> SourceView {
         is_about_english: source == RunSource::MessageLog
             || (matches!(source, RunSource::Live { now: true, .. }) && !is_lost),
         is_lost,
-        fallback_url: session.live.fallback_url(session.run()).to_owned(),
+        other_nodes: session.live.other_nodes(session.run()),
     }
 }

@@ -2,6 +2,7 @@
 //! return to the present.
 
 mod requests;
+mod writes;
 
 use std::sync::Arc;
 
@@ -9,6 +10,7 @@ use mini_raft_core::replay::Reader;
 use mini_raft_core::time::Micros;
 
 use self::requests::Requests;
+use self::writes::CommittedWrites;
 use super::outbox::Outbox;
 use super::player::Player;
 use super::recording::play_recording;
@@ -57,6 +59,7 @@ struct Feed {
     is_beginning: bool,
     /// The id of the run that shows these events, once the first ones have arrived.
     run_id: Option<u64>,
+    writes: CommittedWrites,
 }
 
 impl LiveCluster {
@@ -88,16 +91,22 @@ impl LiveCluster {
         self.feed.as_ref().is_some_and(|feed| !feed.is_connected)
     }
 
-    /// The address of another running node while the connection is lost. Otherwise empty.
-    pub fn fallback_url(&self, run: &ActiveRun) -> &str {
-        let Some(feed) = self.feed.as_ref().filter(|feed| !feed.is_connected) else { return "" };
+    /// The other nodes that were running, each with its address, while the connection is lost. Otherwise none.
+    pub(crate) fn other_nodes(&self, run: &ActiveRun) -> Vec<(u32, String)> {
+        let Some(feed) = self.feed.as_ref().filter(|feed| !feed.is_connected) else { return Vec::new() };
+        let mut others = Vec::new();
         for source in feed.reader.sources() {
             let is_running = run.world().machine(source.id).is_some_and(|machine| machine.node().is_some());
             if is_running && source.id.to_string() != feed.node {
-                return &source.url;
+                others.push((source.id.0, source.url.clone()));
             }
         }
-        ""
+        others
+    }
+
+    /// The number of writes of all clients that the watched cluster has committed after `from`, up to `to`.
+    pub(crate) fn writes_between(&self, from: Micros, to: Micros) -> u64 {
+        self.feed.as_ref().map_or(0, |feed| feed.writes.between(from, to))
     }
 
     /// Whether the player shows a simulation, a recording or a live cluster.
@@ -134,7 +143,7 @@ impl LiveCluster {
     ) -> Result<(), &'static str> {
         let feed =
             self.feed.as_mut().filter(|feed| feed.is_connected).ok_or(text::live::NOBODY_TO_ASK.get())?;
-        outbox.requests.extend(self.requests.start(msg, run.world().machines().len() as u32, feed)?);
+        outbox.requests.extend(self.requests.start(msg, run.world(), feed)?);
         Ok(())
     }
 
@@ -183,6 +192,7 @@ impl Feed {
             gaps: Vec::new(),
             is_beginning: true,
             run_id: None,
+            writes: CommittedWrites::default(),
         }
     }
 
@@ -193,6 +203,11 @@ impl Feed {
 
     /// Processes lines of the cluster's event stream. An empty text means that the connection is lost.
     fn receive(&mut self, lines: &str, player: &mut Player) {
+        // A refusal may say that a node is unreachable, or lacks a flag. That ends when the node is back.
+        let has_reconnected = !self.is_connected && !lines.is_empty();
+        if has_reconnected || lines.lines().any(|line| is_event(line, "restart") || is_event(line, "view")) {
+            player.notices.clear_refusal();
+        }
         self.is_connected = !lines.is_empty();
         self.silent_us = 0;
         let was_empty = self.reader.record().next() == 0;
@@ -203,6 +218,7 @@ impl Feed {
                 error = Some(problem);
             }
             self.update_gaps(line);
+            self.writes.observe(line, self.reader.record().until());
         }
         if self.reader.record().next() > EVENTS_MAX + self.reader.record().first() {
             let first = self.reader.record().first() + EVENTS_FORGOTTEN;
@@ -233,7 +249,7 @@ impl Feed {
     /// A gap ends at `Micros::MAX` until the first event after it has arrived.
     fn update_gaps(&mut self, line: &str) {
         let until = self.reader.record().until();
-        if line.contains("\"ev\":\"start\"") && until > Micros::ZERO {
+        if is_event(line, "start") && until > Micros::ZERO {
             self.gaps.push((until, Micros::MAX));
         }
         if let Some((from, to)) = self.gaps.last_mut()
@@ -258,6 +274,12 @@ impl Feed {
         // A node that is down may report its state much later, so the wait is limited.
         self.is_beginning &= run.now() < run.earliest + BEGINNING_MAX;
     }
+}
+
+/// Whether this line of the stream is an event of this kind.
+fn is_event(line: &str, kind: &str) -> bool {
+    let Some((_, rest)) = line.split_once(r#""ev":""#) else { return false };
+    rest.split('"').next() == Some(kind)
 }
 
 /// Adds new events to the timeline while the user looks at the past.

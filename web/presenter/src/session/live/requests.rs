@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use mini_raft_core::kv::{ClientId, Op, Outcome};
 use mini_raft_core::raft::{Index, NodeId, Term};
-use mini_raft_core::sim::Command;
 use mini_raft_core::sim::command::LinkTargets;
 use mini_raft_core::sim::event::{ClientError, Event, EventKind};
+use mini_raft_core::sim::{Command, World};
 use mini_raft_core::time::Micros;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Value, json};
@@ -56,11 +56,11 @@ enum LinkChange {
 }
 
 impl Requests {
-    /// Returns the requests that do this to a cluster of so many nodes, or why there are none.
+    /// Returns the requests that do this to the cluster, or why there are none.
     pub(super) fn start(
         &mut self,
         msg: &ClusterMsg,
-        nodes: u32,
+        world: &World,
         feed: &mut Feed,
     ) -> Result<Vec<ClusterRequest>, &'static str> {
         use RequestEffect::{Crash, Reported};
@@ -75,25 +75,25 @@ impl Requests {
                 )]
             }
             ClusterMsg::Isolate(node) => {
-                self.set_links(nodes, LinkChange::Cut, |from, to| from == *node || to == *node)
+                self.set_links(world, feed, LinkChange::Cut, |from, to| from == *node || to == *node)
             }
             ClusterMsg::Rejoin(node) => {
-                self.set_links(nodes, LinkChange::Heal, |from, to| from == *node || to == *node)
+                self.set_links(world, feed, LinkChange::Heal, |from, to| from == *node || to == *node)
             }
             ClusterMsg::Cut { from, to } => {
-                self.set_links(nodes, LinkChange::Cut, |a, b| (a, b) == (*from, *to))
+                self.set_links(world, feed, LinkChange::Cut, |a, b| (a, b) == (*from, *to))
             }
             ClusterMsg::Heal { from, to } => {
-                self.set_links(nodes, LinkChange::Heal, |a, b| (a, b) == (*from, *to))
+                self.set_links(world, feed, LinkChange::Heal, |a, b| (a, b) == (*from, *to))
             }
-            ClusterMsg::HealAll => self.set_links(nodes, LinkChange::Heal, |_, _| true),
+            ClusterMsg::HealAll => self.set_links(world, feed, LinkChange::Heal, |_, _| true),
             ClusterMsg::CutBoth(a, b) | ClusterMsg::HealBoth(a, b) => {
                 let change =
                     if matches!(msg, ClusterMsg::CutBoth(..)) { LinkChange::Cut } else { LinkChange::Heal };
-                self.set_links(nodes, change, |from, to| [(*a, *b), (*b, *a)].contains(&(from, to)))
+                self.set_links(world, feed, change, |from, to| [(*a, *b), (*b, *a)].contains(&(from, to)))
             }
             ClusterMsg::Partition(side) => {
-                self.set_links(nodes, LinkChange::Cut, |a, b| side.contains(&a) != side.contains(&b))
+                self.set_links(world, feed, LinkChange::Cut, |a, b| side.contains(&a) != side.contains(&b))
             }
             ClusterMsg::TransferTo(node) => {
                 vec![self.post(to_leader("transfer"), json!({ "to": NodeId(*node) }).to_string(), Reported)]
@@ -137,10 +137,7 @@ impl Requests {
             _ if reply.status >= FIRST_ERROR_STATUS => notices.refuse_in_english(detail_of(&reply.text)),
             Some(RequestEffect::Links(commands)) if reply.status != NO_RESPONSE => {
                 let Some(feed) = feed else { return };
-                let now = feed.now();
-                for command in commands {
-                    add_own_event(feed, now, EventKind::Fault(command));
-                }
+                show_links(feed, commands);
             }
             _ => {}
         }
@@ -149,10 +146,12 @@ impl Requests {
     /// Cuts or heals these directions of links. The sending node of each direction does it.
     fn set_links(
         &mut self,
-        nodes: u32,
+        world: &World,
+        feed: &mut Feed,
         change: LinkChange,
         is_meant: impl Fn(u32, u32) -> bool,
     ) -> Vec<ClusterRequest> {
+        let nodes = world.machines().len() as u32;
         let mut requests = Vec::new();
         for from in 0..nodes {
             let peers: Vec<u32> = (0..nodes).filter(|to| *to != from && is_meant(from, *to)).collect();
@@ -163,7 +162,12 @@ impl Requests {
             let body = json!({ "peers": names, "direction": "out" }).to_string();
             let path = to_node(from, if change == LinkChange::Cut { "chaos/cut" } else { "chaos/heal" });
             let commands = peers.into_iter().map(|to| link_command(from, to, change)).collect();
-            requests.push(self.post(path, body, RequestEffect::Links(commands)));
+            // The cuts of a node end with its process, so there is nothing to ask of it.
+            if change == LinkChange::Heal && has_ended(world, NodeId(from)) {
+                show_links(feed, commands);
+            } else {
+                requests.push(self.post(path, body, RequestEffect::Links(commands)));
+            }
         }
         requests
     }
@@ -209,6 +213,19 @@ impl Requests {
     }
 }
 
+/// Whether the page has seen this node run, and then end.
+fn has_ended(world: &World, node: NodeId) -> bool {
+    world.machine(node).is_some_and(|machine| machine.boots() > 0 && machine.node().is_none())
+}
+
+/// Records that these links are now cut or healed.
+fn show_links(feed: &mut Feed, commands: Vec<Command>) {
+    let now = feed.now();
+    for command in commands {
+        add_own_event(feed, now, EventKind::Fault(command));
+    }
+}
+
 /// Returns the command that cuts or heals one direction of a link in a simulation.
 fn link_command(from: u32, to: u32, change: LinkChange) -> Command {
     let from = NodeId(from).into();
@@ -224,6 +241,10 @@ fn link_command(from: u32, to: u32, change: LinkChange) -> Command {
 /// that it has not applied the operation.
 fn result_of(op: &Op, reply: &ClusterReply) -> Result<Outcome, ClientError> {
     match (reply.status, op) {
+        // Behind a proxy, a condition may have failed because of an earlier attempt of the same write.
+        (FIRST_ERROR_STATUS.., _) if field_of(&reply.text, "outcome").as_deref() == Some("unknown") => {
+            Err(ClientError::Unknown)
+        }
         (200..300, Op::Get { .. }) => Ok(Outcome::Value(Some(Arc::from(reply.text.as_str())))),
         (NOT_FOUND, Op::Get { .. }) => Ok(Outcome::Value(None)),
         (NOT_FOUND, Op::Delete { .. }) => Ok(Outcome::Done),

@@ -49,7 +49,7 @@ fn the_user_can_follow_a_cluster_go_back_and_return_to_the_present() {
     assert_eq!(leader(&session), Some(2));
     session.update(LiveMsg::Lines(String::new()));
     assert!(session.live.is_lost());
-    assert_eq!(session.live.fallback_url(session.run()), "http://127.0.0.1:8002");
+    assert_eq!(session.live.other_nodes(session.run()), [(2, "http://127.0.0.1:8002".to_owned())]);
 }
 
 #[test]
@@ -129,4 +129,30 @@ fn an_interruption_leaves_a_gap() {
     session.update(PlaybackMsg::SkipAhead);
     session.update(PlaybackMsg::Seek { at_us });
     assert!(session.live.is_in_gap(session.run().now()));
+}
+
+#[test]
+fn healing_asks_nothing_of_a_crashed_node() {
+    let mut session = watched(true);
+    session.update(ClusterMsg::HealAll);
+    let paths: Vec<&str> = session.outbox.requests.iter().map(|request| request.path.as_str()).collect();
+    assert_eq!(paths, ["v1/cluster/node-0/chaos/heal", "v1/cluster/node-2/chaos/heal"]);
+}
+
+#[test]
+fn a_refusal_ends_when_the_node_is_back() {
+    let mut session = watched(true);
+    let time_passes = LiveMsg::Lines(r#"{"t_us":1600000,"ev":"now"}"#.to_owned());
+    session.update(LiveMsg::Lines(String::new()));
+    session.update(ClusterMsg::HealAll);
+    assert_eq!(session.refusal(), Some(text::live::NOBODY_TO_ASK.get()));
+    session.update(time_passes.clone());
+    assert_eq!(session.refusal(), None);
+
+    session.update(ClusterMsg::Restart(1));
+    session.update(time_passes);
+    assert!(session.refusal().is_some_and(|why| why.contains("mini-raft start -- --enable-chaos")));
+    let view = recording().lines().nth(2).expect("the view of node-1").to_owned();
+    session.update(LiveMsg::Lines(view.replace("\"t_us\":2,", "\"t_us\":1700000,")));
+    assert_eq!(session.refusal(), None);
 }
