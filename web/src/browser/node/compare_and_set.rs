@@ -45,10 +45,16 @@ pub(super) async fn compare_and_set(
         tries += 1;
         // A failed precondition means that another client has written since the read. It may have written the expected
         // value again, so the loop compares once more.
-        if answer.status != PRECONDITION_FAILED || tries == TRIES_MAX {
+        if answer.status != PRECONDITION_FAILED || tries == TRIES_MAX || is_outcome_unknown(&answer) {
             return Some(answer);
         }
     }
+}
+
+/// Behind a proxy that repeats requests, the "other client" may have been an earlier attempt of this very write.
+fn is_outcome_unknown(answer: &HttpAnswer) -> bool {
+    serde_json::from_str::<serde_json::Value>(&answer.text)
+        .is_ok_and(|problem| problem["outcome"] == "unknown")
 }
 
 #[cfg(test)]
