@@ -184,7 +184,7 @@ pageTest("Nothing covers the focus", { ...STILL, frameMs: 0 }, async ({ page }) 
 });
 
 pageTest("A button that plays brings the stage into sight", { viewport: AT_400_PERCENT, speed: 0, fragment: "#lesson=5.5" }, async ({ page }) => {
-  for (const [link, name] of [["lesson=3.5", "Play the run"], ["faq=returning-server", "Show it again"]]) {
+  for (const [link, name] of [["lesson=3.5", "Play the run"], ["faq=returning-server&t=1930000", "Show it again"]]) {
     await open(page, link);
     const button = page.getByRole("button", { name });
     await button.scrollIntoViewIfNeeded();

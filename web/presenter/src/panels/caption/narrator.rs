@@ -133,7 +133,7 @@ impl Narrator {
             return shown;
         }
         let is_read = now_ms >= self.read_at_ms;
-        let has_ended = has_ended(&shown, session);
+        let has_ended = has_ended(&shown, session, Micros::ZERO);
         // News that has ended may bridge one step that is too short.
         if has_ended && now_ms >= self.read_at_ms + READABLE_MS {
             return lasting_instead_of(next, states, session);
@@ -146,10 +146,11 @@ impl Narrator {
     /// A user may pause to read the line, so it stays unless it is out of date. A step to a later event chooses again.
     fn line_while_paused(&self, session: &PageSession, states: &[State], has_stepped: bool) -> Line {
         let news_from = self.line.as_ref().and_then(|shown| shown.event).unwrap_or(self.news_from);
-        let next = most_important(session, states, news_from, session.analysis().start_of_news());
+        let since = session.analysis().start_of_news();
+        let next = most_important(session, states, news_from, since);
         let Some(shown) = &self.line else { return next };
         let is_outranked = next.statement.importance() > shown.statement.importance();
-        if has_stepped || is_outranked || has_ended(shown, session) { next } else { shown.clone() }
+        if has_stepped || is_outranked || has_ended(shown, session, since) { next } else { shown.clone() }
     }
 
     /// Whether a statement would end before anybody could read it. The run is simulated ahead only once for each.
@@ -219,10 +220,10 @@ fn is_urgent(next: &Statement, shown: &Statement, session: &PageSession) -> bool
     }
 }
 
-/// Whether the line has news whose next step has happened.
-fn has_ended(line: &Line, session: &PageSession) -> bool {
+/// Whether the line has news whose next step has happened, or that is from before this moment.
+fn has_ended(line: &Line, session: &PageSession, since: Micros) -> bool {
     let Some(event) = line.event else { return false };
-    session.analysis().open_news(event, Micros::ZERO).iter().all(|(_, open)| *open != event)
+    session.analysis().open_news(event, since).iter().all(|(_, open)| *open != event)
 }
 
 fn is_among(state: &State, states: &[State]) -> bool {
