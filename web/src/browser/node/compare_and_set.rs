@@ -87,12 +87,14 @@ mod tests {
 
     #[wasm_bindgen_test]
     fn compare_and_set_fails_only_if_the_value_differs() {
+        let in_doubt = r#"{"outcome":"unknown"}"#;
         let refusal = r#"{"outcome":"not_applied"}"#;
         for (answers, status, text) in [
             (&[(200, "Oslo"), (200, "")][..], 200, ""),
             (&[(200, "Bergen")], 412, ""),
             (&[(404, "there is no such key")], 412, ""),
             (&[(503, refusal)], 503, refusal),
+            (&[(200, "Oslo"), (412, in_doubt), (200, "Bergen")], 412, in_doubt),
         ] {
             assert_eq!(play("Oslo", answers).0, Some((status, text.to_owned())), "{answers:?}");
         }
