@@ -128,7 +128,8 @@ impl Screen {
             Feature::Experiments => is_play && self.are_experiments_open,
             Feature::ScaledLogs => !is_learn && !self.is_figure && self.narration == Narration::Caption,
             Feature::ConflictSigns => !is_learn && !is_log,
-            Feature::ActionRow => !is_learn && !is_embedded && !is_log,
+            // A lecture needs that room for its moves.
+            Feature::ActionRow => !is_learn && !is_embedded && !is_log && !self.has(Feature::Moves),
             Feature::CourseStart => is_learn,
             Feature::Introduction
             | Feature::MessageDetails
