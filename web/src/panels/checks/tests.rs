@@ -23,6 +23,7 @@ fn checks(violations: u64) -> ChecksView {
             (Property::LogMatching, Some(true)),
         ],
         undecided: 0,
+        has_lost_commit: false,
         is_explained: false,
         why_harmless: String::new(),
         details: if violations == 0 { Vec::new() } else { vec![detail] },
@@ -64,7 +65,7 @@ async fn the_list_reports_undecided_checks() {
     let mounted = Mounted::new(move || view! { <div><BadgeAndList view/></div> });
     settled().await;
     let text = || mounted.find("#checks-list").text_content().unwrap_or_default();
-    let in_doubt = mounted.find("#checks-list > p:not(.checks-about, .checks-why)");
+    let in_doubt = mounted.find("#checks-list > p:not(.checks-about, .checks-lost, .checks-why)");
     assert!(in_doubt.has_attribute("hidden") && !text().contains("Not judged"), "{}", text());
     view.set(doubtful);
     settled().await;

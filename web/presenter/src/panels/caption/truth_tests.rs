@@ -128,10 +128,12 @@ impl Witness {
                             && self.works(node, id)
                             && self.works(id, node))
                 };
+                if has_leader && nobody_leads {
+                    return false;
+                }
                 self.is(node, RoleName::PreCandidate)
                     && !server.denied.is_empty()
                     && !is_majority(&self.configuration(node), may_agree)
-                    && !(has_leader && nobody_leads)
             }
             State::PreCandidateCutOff { node } => {
                 self.is(node, RoleName::PreCandidate) && !self.has_majority(node)
