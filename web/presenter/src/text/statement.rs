@@ -328,6 +328,7 @@ fn asks_majority(world: &World) -> bool {
     world.setup().config.lease_drift_percent.is_none() && world.record().is_none()
 }
 
+/// The server that answers may be a follower, which has asked the leader.
 fn read_answer(answer: &ReadAnswer, is_confirmed: bool) -> String {
     let server = answer.server;
     let result = full_stop(&match &answer.value {
@@ -335,7 +336,7 @@ fn read_answer(answer: &ReadAnswer, is_confirmed: bool) -> String {
         None => tr!("{server} answers that there is no such key"),
     });
     if is_confirmed {
-        sentences([result, tr!("It first made sure that a majority still follows it.")])
+        sentences([result, tr!("The leader first made sure that a majority still follows it.")])
     } else {
         result
     }
