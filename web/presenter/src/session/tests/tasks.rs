@@ -139,8 +139,8 @@ fn a_lost_task_says_so_although_it_was_solved_before() {
 fn a_task_plays_quickly_through_the_timeout_of_a_client_unless_the_student_sets_the_speed() {
     let seconds_beside_new_leader = |speed: Option<f64>| {
         let mut session = at_task(0, 0);
-        session.update(ClusterMsg::Crash(0));
         session.update(crate::test_support::random_runs::set("city", "Paris"));
+        session.update(ClusterMsg::Crash(0));
         speed.into_iter().for_each(|speed| session.update(PlaybackMsg::SetSpeed(speed)));
         session.update(PlaybackMsg::Play);
         play_until(&mut session, "a new leader", |session| session.world().leader().is_some());
