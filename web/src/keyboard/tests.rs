@@ -7,23 +7,24 @@ use leptos::prelude::*;
 use mini_raft_presenter::msg::{Msg, PlaybackMsg, Selection, SelectionMsg};
 use wasm_bindgen_test::wasm_bindgen_test;
 
+use crate::state::{Dialog, Dialogs};
 use crate::test_support::Mounted;
 
 /// This is one test, because the listener outlives it, and would take the keys of another one.
 #[wasm_bindgen_test]
 fn shortcuts_work_everywhere_except_behind_an_open_dialog() {
-    let mounted = Mounted::new(|| {
+    let dialogs = Dialogs::default();
+    let mounted = Mounted::new(move || {
+        provide_context(dialogs);
         super::listen();
-        view! {
-            <p>"Anywhere"</p>
-            <dialog open="">"A dialog"</dialog>
-        }
+        view! { <p>"Anywhere"</p> }
     });
+    dialogs.open(Dialog::Share);
     mounted.press("p", ".");
     mounted.press("p", "3");
     assert_eq!(mounted.dispatcher.take(), []);
 
-    mounted.find("dialog").remove();
+    dialogs.close();
     mounted.press("p", ".");
     mounted.press("p", "3");
     assert_eq!(
