@@ -49,7 +49,7 @@ pub fn focus_first_once_drawn(selectors: &'static [&'static str]) {
     }));
 }
 
-/// Once the page shows the current changes, moves the focus to a [fallback](FALLBACKS) if they have removed, hidden or
+/// Once the page shows the current changes, moves the focus to a fallback nearby if they have removed, hidden or
 /// disabled its element. Otherwise a keyboard user would have to start again at the top of the page.
 pub fn catch_focus() {
     if LAST_FOCUS.with_borrow(Option::is_some) && !IS_CHECK_DUE.replace(true) {
