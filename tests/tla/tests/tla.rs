@@ -201,11 +201,11 @@ fn assert_rejected(rule: Rule, scenario: &Scenario, action: &str) {
 fn a_random_run_without_a_rule_of_snapshots_or_configurations_is_rejected() {
     // These seeds have short runs. A long one takes the checker more than a minute.
     let cases = [
-        (Rule::SnapshotKeepsMatching, "InstallSnapshot", 606),
+        (Rule::SnapshotKeepsMatching, "InstallSnapshot", 784),
         (Rule::SnapshotDropsConflict, "InstallSnapshot", 27),
         (Rule::SnapshotNeverGoesBack, "InstallSnapshot", 35),
         (Rule::SnapshotCarriesConfiguration, "BecomeLeader", 59),
-        (Rule::JointNeedsBoth, "AdvanceCommit", 40),
+        (Rule::JointNeedsBoth, "AdvanceCommit", 45),
         (Rule::LearnersNotCounted, "AdvanceCommit", 14),
         (Rule::OneChangeAtATime, "ChangeConfig", 305),
         (Rule::ChangeAfterOwnTermCommit, "ChangeConfig", 778),
