@@ -64,6 +64,7 @@ impl Analysis<'_> {
             News::Paused { node } => self.has_status(node, Status::Paused),
             News::Restarted { node, .. } | News::Resumed { node } => self.has_status(node, Status::Running),
             News::Replaced { node, .. } | News::SnapshotInstalled { node } => self.node(node).is_some(),
+            News::OldLeaderRepaired { node, .. } => self.node(node).is_some() && !self.is_leader(node),
             News::Won { node, term, .. } => {
                 self.is_leader(node) && self.node(node).is_some_and(|winner| winner.current_term() == term)
             }
@@ -79,7 +80,7 @@ impl Analysis<'_> {
         }
     }
 
-    fn is_leader(self, id: NodeId) -> bool {
+    pub(super) fn is_leader(self, id: NodeId) -> bool {
         self.node(id).is_some_and(|node| node.role() == RoleName::Leader)
     }
 

@@ -5,7 +5,7 @@ use mini_raft_sim::servers::reaches;
 
 use super::Analysis;
 use super::election::SlowNetwork;
-use super::states::State;
+use super::states::{State, working_leader};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Health {
@@ -24,9 +24,10 @@ pub enum Health {
 
 impl Analysis<'_> {
     pub fn health(self) -> Health {
+        if let Some(leader) = working_leader(self.world) {
+            return if self.reaches_all_voters(leader.id()) { Health::Healthy } else { Health::Degraded };
+        }
         let verdict = self.states().into_iter().find_map(|state| match state {
-            State::Leading { leader } if self.reaches_all_voters(leader) => Some(Health::Healthy),
-            State::Leading { .. } | State::Degraded { .. } => Some(Health::Degraded),
             State::TooSlow(slow) => Some(Health::TooSlow(slow)),
             _ => state.is_deadlock().then_some(Health::NoMajority),
         });

@@ -35,6 +35,7 @@ mod open_news;
 pub mod poll;
 pub mod reads;
 pub(crate) mod removal;
+pub mod request_wait;
 pub mod requests;
 pub mod role;
 pub(crate) mod series;

@@ -106,6 +106,11 @@ pub enum News {
         node: NodeId,
         count: u64,
     },
+    /// The same, as the next step of a leader that has stepped down. One message often causes both.
+    OldLeaderRepaired {
+        node: NodeId,
+        count: u64,
+    },
     /// The user or the scenario has made a server take a snapshot.
     SnapshotTaken {
         node: NodeId,
@@ -138,6 +143,7 @@ impl News {
             | News::Retired { .. }
             | News::MembersCommitted { .. }
             | News::Replaced { .. }
+            | News::OldLeaderRepaired { .. }
             | News::Read(_)
             | News::RetryCommitted { .. }
             | News::SnapshotInstalled { .. } => Importance::Change,
@@ -154,6 +160,7 @@ impl News {
             (News::Cut { from, to, both: true }, News::Cut { from: one, to: other, .. }) => {
                 [(from, to), (to, from)].contains(&(one, other))
             }
+            (News::OldLeaderRepaired { node, .. }, News::Deposed { node: deposed, .. }) => node == deposed,
             (News::Healed { .. }, _) => self == earlier,
             _ => false,
         }
@@ -224,6 +231,14 @@ fn news(event: &Event, world: &World, past: Past) -> Option<News> {
         (EventKind::Invoke { op, .. }, _) => News::Requested { op: op.clone() },
         (EventKind::Return { .. }, _) => News::Read(arrived_answer(event)?),
         (EventKind::Fault(command), _) => return of_command(command, event, world, past),
+        (EventKind::Fact(Fact::ConflictRemoved { ours, last, .. }), Some(node)) => {
+            let count = (last.0 + 1).saturating_sub(ours.index.0);
+            if follows_step_down(event, past) {
+                News::OldLeaderRepaired { node, count }
+            } else {
+                News::Replaced { node, count }
+            }
+        }
         (EventKind::Fact(fact), Some(node)) => return of_fact(fact, node, event.term, world),
         (EventKind::Crash { .. }, Some(node)) => {
             News::Crashed { node, was_leader: led_before(event, node, past) }
@@ -262,9 +277,6 @@ fn of_fact(fact: &Fact, node: NodeId, term: Term, world: &World) -> Option<News>
             _ => return None,
         },
         Fact::TransferStarted { to } => News::Transfer { from: node, to },
-        Fact::ConflictRemoved { ours, last, .. } => {
-            News::Replaced { node, count: (last.0 + 1).saturating_sub(ours.index.0) }
-        }
         Fact::SnapshotInstalled { .. } => News::SnapshotInstalled { node },
         Fact::ChangeRefused { refusal } => News::ChangeRefused { leader: node, refusal },
         Fact::Committed { from, to, .. } => of_commit(node, from, EntryId { term, index: to }, world)?,
@@ -376,6 +388,15 @@ fn one_link(links: &[Link]) -> Option<Link> {
     let is_same = links.iter().all(|link| [(from, to), (to, from)].contains(&(link.from, link.to)));
     let both = links.iter().any(|link| link.both || link.from == to);
     is_same.then_some(Link { from, to, both })
+}
+
+/// Whether the server's last milestone before this event was to stop leading.
+pub(super) fn follows_step_down(event: &Event, past: Past) -> bool {
+    let mut earlier = past.important.milestones().rev().skip_while(|other| other.seq >= event.seq);
+    let last = earlier.find(|other| other.node == event.node);
+    last.is_some_and(|last| {
+        matches!(last.kind, EventKind::Fact(Fact::RoleChanged { from: RoleName::Leader, .. }))
+    })
 }
 
 /// Whether a node was a leader just before this event.

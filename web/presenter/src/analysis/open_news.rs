@@ -5,10 +5,12 @@ use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
 
 use super::importance::Importance;
-use super::news::{News, begins_election};
+use super::news::{News, begins_election, follows_step_down};
+use super::removal::removed_by;
 use super::requests::Progress;
 use super::sides::joint_configuration;
 use super::{Analysis, BRIEFLY};
+use crate::history::causes::is_user_action;
 
 impl Analysis<'_> {
     /// Returns the moment from which on something is news to somebody who looks at a still picture.
@@ -31,7 +33,7 @@ impl Analysis<'_> {
                 continue;
             }
             has_later_change |= begins_election(event);
-            if has_later_change {
+            if has_later_change || self.repeats_loss_of_old_leader(event) {
                 continue;
             }
             let Some(news) = self.news_in(event) else { continue };
@@ -44,6 +46,17 @@ impl Analysis<'_> {
             has_later_change = !is_commit;
         }
         open
+    }
+
+    /// Whether a follower removes what its old leader has removed since the user's last action. That is the same
+    /// news, and must not push the leader's sentence aside.
+    fn repeats_loss_of_old_leader(self, event: &Event) -> bool {
+        let Some((first, _)) = removed_by(event) else { return false };
+        let earlier = self.past.important.milestones().rev().skip_while(|other| other.seq >= event.seq);
+        earlier
+            .take_while(|other| !is_user_action(&other.kind))
+            .filter(|other| removed_by(other).is_some_and(|(from, _)| from == first))
+            .any(|other| follows_step_down(other, self.past))
     }
 
     /// Whether the next step has happened, for the news whose next step is not news itself.

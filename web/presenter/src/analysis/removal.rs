@@ -30,7 +30,7 @@ impl Analysis<'_> {
     }
 }
 
-fn removed_by(event: &Event) -> Option<(EntryId, Index)> {
+pub(super) fn removed_by(event: &Event) -> Option<(EntryId, Index)> {
     let EventKind::Fact(Fact::ConflictRemoved { ours, last, .. }) = event.kind else { return None };
     Some((ours, last))
 }

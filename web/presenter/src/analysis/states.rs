@@ -12,10 +12,10 @@ use super::election::{SlowNetwork, can_elect, lost_too_many_disks, slow_network}
 use super::election_state::election_state;
 use super::importance::Importance;
 use super::reads::{ReadAnswer, answer_in_flight, is_reading_at};
+use super::request_wait::{Wait, request_wait};
 use super::requests::SCRIPTED_CLIENT;
 use super::sides::joint_configuration;
 use super::tally::{Quorum, last_old_entry, majority_of};
-use super::visitor::latest_client;
 use super::{Analysis, servers};
 use crate::msg::is_you;
 
@@ -65,6 +65,18 @@ pub enum State {
     LeaderCutOff { leader: NodeId },
     /// A leader of an earlier term reaches no majority, and another one does.
     OldLeader { old: NodeId, new: NodeId },
+    /// Two servers lead in any other way, for example just after their links have healed. `old` has no later term.
+    TwoLeaders { old: NodeId, new: NodeId, is_same_term: bool },
+    /// A candidate has not heard that the leader has won its term or a later one.
+    LateCandidate { node: NodeId, leader: NodeId },
+    /// A follower has a later term than the leader.
+    LaterTerm { node: NodeId, leader: NodeId },
+    /// The leader lacks the last entry of a follower.
+    Conflicting { node: NodeId, leader: NodeId },
+    /// The link from the leader works, but a follower's timer has run for longer than heartbeats would allow.
+    HeartbeatOverdue { node: NodeId },
+    /// Only the link from a follower to the leader is cut.
+    AnswersLost { node: NodeId, leader: NodeId },
     /// A candidate in this term reaches no majority, and a leader does.
     CandidateCutOff { node: NodeId, term: Term },
     /// The same for a pre-candidate.
@@ -73,13 +85,15 @@ pub enum State {
     FollowerCutOff { node: NodeId, leader: NodeId },
     /// The latest leader is paused, and no other one reaches a majority.
     LeaderPaused { leader: NodeId },
-    /// The user's request waits for the answer of a server that does not run.
-    Unanswered { by: NodeId },
+    /// The user's request waits.
+    Waiting(Wait),
     /// No server is a leader, and none that reaches a majority asks for votes.
     NoLeader,
-    /// The leader reaches a majority, although some voters do not run.
+    /// No other state holds, but the leader has an uncommitted entry without a command.
+    Uncommitted { leader: NodeId },
+    /// No other state holds. The leader reaches a majority, although some voters do not run.
     Degraded { leader: NodeId, running: usize, voters: usize },
-    /// The leader reaches a majority, and all voters run.
+    /// No other state holds. The leader reaches a majority, and all voters run.
     Leading { leader: NodeId },
 }
 
@@ -110,6 +124,7 @@ impl State {
                 | State::Rivals { .. }
                 | State::SplitVote { .. }
                 | State::Refused { .. }
+                | State::LateCandidate { .. }
                 | State::CandidateCutOff { .. }
                 | State::PreCandidateCutOff { .. }
                 | State::PreVoteRefused { .. }
@@ -119,18 +134,27 @@ impl State {
 
     pub fn importance(&self) -> Importance {
         match self {
-            State::NoLeader | State::Degraded { .. } | State::Leading { .. } => Importance::Background,
-            State::FollowerCutOff { .. } | State::Behind { .. } | State::OldEntries { .. } => {
-                Importance::Delay
+            State::Waiting(wait) => wait.importance(),
+            State::NoLeader | State::Uncommitted { .. } | State::Degraded { .. } | State::Leading { .. } => {
+                Importance::Background
             }
+            State::LateCandidate { .. }
+            | State::Conflicting { .. }
+            | State::HeartbeatOverdue { .. }
+            | State::AnswersLost { .. }
+            | State::FollowerCutOff { .. }
+            | State::Behind { .. }
+            | State::OldEntries { .. } => Importance::Delay,
             State::Copying { is_own: false, .. } => Importance::Routine,
             State::CandidateCutOff { .. }
             | State::PreCandidateCutOff { .. }
+            | State::LaterTerm { .. }
             | State::PreVoteRefused { .. } => Importance::Server,
-            State::OldLeader { .. } | State::LeaderCutOff { .. } | State::LeaderPaused { .. } => {
-                Importance::Leader
-            }
-            State::Copying { .. } | State::Reading { .. } | State::Unanswered { .. } => Importance::Request,
+            State::OldLeader { .. }
+            | State::TwoLeaders { .. }
+            | State::LeaderCutOff { .. }
+            | State::LeaderPaused { .. } => Importance::Leader,
+            State::Copying { .. } | State::Reading { .. } => Importance::Request,
             State::TooFewRunning { .. }
             | State::DisksLost { .. }
             | State::Disconnected
@@ -163,21 +187,26 @@ impl Analysis<'_> {
 
     fn unsorted_states(self) -> Vec<State> {
         let world = self.world;
-        let leaders = servers(world).filter(|node| node.role() == RoleName::Leader);
-        let working = leaders.filter(|node| reaches_majority(world, node.id()));
-        if let Some(leader) = working.max_by_key(|node| node.current_term()) {
+        if let Some(leader) = working_leader(world) {
             return with_leader(self, leader);
         }
         if let Some(obstacle) = deadlock(world).or_else(|| slow_network(world).map(State::TooSlow)) {
             return vec![obstacle];
         }
-        let states = [election_state(self, None), hindered_leader(world), unanswered(world)];
+        let waiting = request_wait(self, None).map(State::Waiting);
+        let states = [election_state(self, None), hindered_leader(world), waiting];
         let states: Vec<State> = states.into_iter().flatten().collect();
         if states.is_empty() { vec![State::NoLeader] } else { states }
     }
 }
 
-fn runs(world: &World, id: NodeId) -> bool {
+/// Returns the latest of the leaders that reach a majority.
+pub(super) fn working_leader(world: &World) -> Option<&Server> {
+    let leaders = servers(world).filter(|node| node.role() == RoleName::Leader);
+    leaders.filter(|node| reaches_majority(world, node.id())).max_by_key(|node| node.current_term())
+}
+
+pub(super) fn runs(world: &World, id: NodeId) -> bool {
     world.machine(id).is_some_and(|machine| machine.status() == Status::Running)
 }
 
@@ -210,18 +239,27 @@ fn with_leader(analysis: Analysis, leader: &Server) -> Vec<State> {
             is_own: is_you(&client),
         });
     }
-    states.extend(unanswered(world));
+    states.extend(request_wait(analysis, Some(id)).map(State::Waiting));
     let others = servers(world).filter(|node| node.id() != id && runs(world, node.id()));
     states.extend(others.filter_map(|node| why_not_following(analysis, leader, node)));
-
-    let voters = configuration.all_voters();
-    let running = voters.iter().filter(|voter| runs(world, **voter)).count();
-    if running < voters.len() {
-        states.push(State::Degraded { leader: id, running, voters: voters.len() });
-    } else {
-        states.push(State::Leading { leader: id });
+    if states.is_empty() {
+        states.push(calm_state(world, leader));
     }
     states
+}
+
+/// Returns what is left to say about a leader when no other state holds.
+fn calm_state(world: &World, leader: &Server) -> State {
+    let id = leader.id();
+    let voters = leader.configuration().all_voters();
+    let running = voters.iter().filter(|voter| runs(world, **voter)).count();
+    if leader.commit_index() < leader.log().last().index {
+        State::Uncommitted { leader: id }
+    } else if running < voters.len() {
+        State::Degraded { leader: id, running, voters: voters.len() }
+    } else {
+        State::Leading { leader: id }
+    }
 }
 
 /// Skips the entries of earlier terms, because counting their copies does not commit them (§5.4.2).
@@ -239,16 +277,30 @@ fn why_not_following(analysis: Analysis, leader: &Server, server: &Server) -> Op
     let committed = leader.commit_index();
     let is_behind = server.commit_index() < committed && server.log().last().index < committed;
     match server.role() {
-        // Other roles matter here only while the server is cut off. `election_state` reports the connected candidates.
         RoleName::Leader if term < leader.current_term() && is_cut_off() => {
             Some(State::OldLeader { old: node, new: leader.id() })
         }
+        RoleName::Leader => {
+            let (old, new) =
+                if term > leader.current_term() { (leader.id(), node) } else { (node, leader.id()) };
+            Some(State::TwoLeaders { old, new, is_same_term: term == leader.current_term() })
+        }
+        // `election_state` reports the candidates that can still replace the leader.
         RoleName::Candidate if is_cut_off() => Some(State::CandidateCutOff { node, term }),
+        RoleName::Candidate if term <= leader.current_term() => {
+            Some(State::LateCandidate { node, leader: leader.id() })
+        }
         RoleName::PreCandidate if is_cut_off() => Some(State::PreCandidateCutOff { node }),
         // No majority depends on a learner or on a server outside the cluster.
         RoleName::Follower if !leader.configuration().is_voter(node) => None,
         RoleName::Follower if !works(world, leader.id(), node) => {
             Some(State::FollowerCutOff { node, leader: leader.id() })
+        }
+        RoleName::Follower if term > leader.current_term() => {
+            Some(State::LaterTerm { node, leader: leader.id() })
+        }
+        RoleName::Follower if !works(world, node, leader.id()) => {
+            Some(State::AnswersLost { node, leader: leader.id() })
         }
         RoleName::Follower if is_recovering(analysis, leader, server) => {
             Some(State::Recovering { node, leader: leader.id(), is_behind })
@@ -256,8 +308,29 @@ fn why_not_following(analysis: Analysis, leader: &Server, server: &Server) -> Op
         RoleName::Follower if is_behind && reaches(world, leader.id(), node) => {
             Some(State::Behind { node, leader: leader.id() })
         }
+        // A recording has no timers, and a follower's report may come before its leader's.
+        RoleName::Follower if world.record().is_some() => None,
+        RoleName::Follower if has_conflict(leader, server) => {
+            Some(State::Conflicting { node, leader: leader.id() })
+        }
+        RoleName::Follower if is_heartbeat_overdue(world, server) => Some(State::HeartbeatOverdue { node }),
         _ => None,
     }
+}
+
+fn has_conflict(leader: &Server, follower: &Server) -> bool {
+    let last = follower.log().last();
+    last.index >= leader.log().first_index() && !leader.log().holds(last)
+}
+
+/// Whether a follower's timer has run for one and a half heartbeat intervals, or for most of the shortest timeout.
+fn is_heartbeat_overdue(world: &World, follower: &Server) -> bool {
+    let Some(machine) = world.machine(follower.id()) else { return false };
+    let Some(timer) = follower.election_timer() else { return false };
+    let config = &world.setup().config;
+    let (shortest_timeout, _) = config.election_timeout;
+    let silence = machine.to_local(world.now()) - timer.started_at;
+    silence.0 > config.heartbeat.0 / 2 * 3 || silence.0 > shortest_timeout.0 / 4 * 3
 }
 
 /// The commit index is only in memory. After a restart, a server has entries but none of their data, until it hears it.
@@ -282,13 +355,6 @@ fn has_log_from_restart(analysis: Analysis, server: NodeId) -> bool {
         }
     }
     false
-}
-
-/// Returns why the user's request waits. A recording does not say which server was asked.
-fn unanswered(world: &World) -> Option<State> {
-    let operation = latest_client(world)?.operation()?;
-    let is_silent = operation.awaiting && !runs(world, operation.to) && world.record().is_none();
-    is_silent.then_some(State::Unanswered { by: operation.to })
 }
 
 /// Returns the state of the latest leader, while no leader reaches a majority.

@@ -419,7 +419,7 @@ fn explains(why: &EventKind, what: &EventKind) -> bool {
 }
 
 /// Returns whether a user or the scenario does this.
-pub(super) fn is_user_action(kind: &EventKind) -> bool {
+pub(crate) fn is_user_action(kind: &EventKind) -> bool {
     matches!(
         kind,
         EventKind::Fault(_)

@@ -12,6 +12,7 @@ use super::labels::full_stop;
 use super::{literals, names, refusal, sentences, server, tally, vote};
 use crate::analysis::news::News;
 use crate::analysis::reads::ReadAnswer;
+use crate::analysis::request_wait::Wait;
 use crate::analysis::role::is_deposed;
 use crate::analysis::states::State;
 use crate::analysis::tally::{Quorum, majority_of};
@@ -161,6 +162,23 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
             tr!("{old} is cut off and still acts as the leader, but only {new} can commit a new change.")
         }
         State::OldLeader { old, .. } => tr!("{old} is cut off and still acts as the leader."),
+        State::TwoLeaders { old, new, is_same_term: true } => {
+            tr!("{old} and {new} both lead in the same term.")
+        }
+        State::TwoLeaders { old, new, .. } => {
+            tr!("{old} still acts as the leader, although {new} leads in a later term.")
+        }
+        State::LateCandidate { node, leader } => {
+            tr!("{node} still waits for votes, although {leader} has won.")
+        }
+        State::LaterTerm { node, leader } => tr!("{node} is in a later term than the leader, {leader}."),
+        State::Conflicting { node, leader } => {
+            tr!("{node} still has an entry that the leader, {leader}, does not have.")
+        }
+        State::HeartbeatOverdue { node } => tr!("{node} waits for a heartbeat, and its timer runs down."),
+        State::AnswersLost { node, leader } => {
+            tr!("The link from {node} to {leader} is broken, so no answer gets through.")
+        }
         State::CandidateCutOff { node, .. } => {
             tr!("{node} asks for votes, but cannot reach a majority.")
         }
@@ -169,7 +187,10 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
         }
         State::LeaderPaused { leader } if is_old_leader(world, leader) => server::are_paused(&[leader]),
         State::LeaderPaused { leader } => tr!("The leader, {leader}, is paused and sends no heartbeats."),
-        State::Unanswered { by } => tr!("Your request waits for {by}, which is not running."),
+        State::Waiting(wait) => waiting_request(wait),
+        State::Uncommitted { leader } => {
+            tr!("{leader} is the leader, and has not committed its last entry yet.")
+        }
         // The timers of real servers are unknown, so the stage has no rings.
         State::NoLeader if world.record().is_some() => {
             tr!("There is no leader, so each server waits for its timer.")
@@ -195,6 +216,21 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
         State::Leading { leader } => {
             tr!("{leader} is the leader, and its heartbeats restart the timers.")
         }
+    }
+}
+
+fn waiting_request(wait: Wait) -> String {
+    match wait {
+        Wait::NotRunning(by) => tr!("Your request waits for {by}, which is not running."),
+        Wait::NoMajority(node) => {
+            tr!("Your request waits: {node} still acts as the leader, but cannot reach a majority.")
+        }
+        Wait::NoLeader => tr!("There is no leader, so your request waits."),
+        Wait::Lost => tr!("Your request or its answer was lost, so your client still waits."),
+        Wait::Searching { leader } => {
+            tr!("Your request waits: your client has not found the leader, {leader}.")
+        }
+        Wait::Answer(node) => tr!("Your client waits for the answer of {node}."),
     }
 }
 
@@ -305,6 +341,16 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
         News::Replaced { node, count } => trn!(
             "{node} removes 1 entry to match the leader.",
             "{node} removes {count} entries to match the leader.",
+            count
+        ),
+        News::OldLeaderRepaired { node, count } if may_cite_rule => trn!(
+            "The old leader, {node}, steps down and loses 1 entry: nothing committed is lost.",
+            "The old leader, {node}, steps down and loses {count} entries: nothing committed is lost.",
+            count
+        ),
+        News::OldLeaderRepaired { node, count } => trn!(
+            "The old leader, {node}, steps down and loses 1 entry.",
+            "The old leader, {node}, steps down and loses {count} entries.",
             count
         ),
         News::SnapshotTaken { node } => {

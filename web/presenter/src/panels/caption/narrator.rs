@@ -2,7 +2,8 @@
 //!
 //! The caption is about the present: it shows the most important of the states that hold and the news that has not
 //! ended. While the run plays, a true sentence stays until it can be read, and the steps that pass in that time are
-//! skipped. So is a state that is about to end. The caption never goes back to older news.
+//! skipped. So is a state that is about to end. News stays until it ends, unless there is more to tell than the
+//! background. The caption never goes back to older news.
 
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::BranchId;
@@ -129,7 +130,7 @@ impl Narrator {
         let wait = Micros::from_millis_f64(WAIT_MS_MAX * session.player.playback.speed());
         let next = most_important(session, states, self.news_from, session.world().now() - wait);
         let Some(shown) = self.line.clone() else { return lasting_instead_of(next, states, session) };
-        if is_held || shown == next {
+        if is_held || shown == next || outlasts(&shown, &next, session) {
             return shown;
         }
         let is_read = now_ms >= self.read_at_ms;
@@ -211,6 +212,13 @@ fn most_important(session: &PageSession, states: &[State], seq: u64, at: Micros)
     }
 }
 
+/// Whether the shown line is news that a still picture would have too, and the next one would only fill a gap.
+fn outlasts(shown: &Line, next: &Line, session: &PageSession) -> bool {
+    shown.event.is_some()
+        && next.statement.importance() == Importance::Background
+        && !has_ended(shown, session, session.analysis().start_of_news())
+}
+
 /// Whether the next statement need not wait until the shown one has been read to its end.
 fn is_urgent(next: &Statement, shown: &Statement, session: &PageSession) -> bool {
     match next.importance() {
@@ -243,13 +251,15 @@ fn coming_states(session: &PageSession) -> Option<Vec<State>> {
     Some(session.analysis().states_in(future.world()))
 }
 
-/// Returns the line, unless it is about to end and one of the other present states is not.
+/// Returns the line, unless it is about to end and another present state is not. The background never
+/// hides a step.
 fn lasting_instead_of(line: Line, states: &[State], session: &PageSession) -> Line {
     if let Statement::State(state) = &line.statement
         && states.len() > 1
         && let Some(coming) = coming_states(session)
         && !lasts(state, &coming)
         && let Some(lasting) = states.iter().find(|other| is_among(other, &coming))
+        && lasting.importance() > Importance::Background
     {
         return Line::of_state(lasting);
     }

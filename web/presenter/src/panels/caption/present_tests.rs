@@ -6,7 +6,7 @@ use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
 use super::truth_tests::Page;
 use crate::analysis::news::News;
-use crate::msg::{ClusterMsg, PageView, PlaybackMsg};
+use crate::msg::{ClusterMsg, NetworkUpdate, PageView, PlaybackMsg};
 use crate::session::PageSession;
 use crate::test_support::random_runs::{THESIS, playing, scenario, set};
 
@@ -124,4 +124,73 @@ fn a_read_is_told_with_its_majority_and_its_result() {
         let told = page.read_until("answers “Ada”");
         assert!(told.contains("majority") && !told.contains("heartbeats"), "{told}");
     }
+}
+
+const CALM: &str = "heartbeats restart";
+
+#[test]
+fn after_a_heal_one_sentence_tells_what_the_old_leader_loses() {
+    for frames in 0..12 {
+        let (mut page, old) = with_leader(PageSession::in_view(PageView::Play, 0.02));
+        page.session.update(ClusterMsg::Partition(vec![old, (old + 1) % 5]));
+        page.session.update(set("name", "Ada"));
+        page.read_until("becomes the leader");
+        page.read_until(&format!("Your request waits: node-{old} still acts as the leader"));
+        for _ in 0..frames * 7 {
+            page.frame();
+        }
+        page.session.update(ClusterMsg::HealAll);
+        let told = page.read_until(&format!("The old leader, node-{old}, steps down and loses 1 entry"));
+        assert!(!told.contains(CALM), "{told}");
+        assert!((0..20).all(|_| page.read().contains("steps down and loses")), "{}", page.read());
+    }
+}
+
+#[test]
+fn a_slow_write_is_told_without_a_gap() {
+    let (mut page, _) = Page::led(0.02);
+    page.session.update(PlaybackMsg::SetSpeed(0.001));
+    page.session.update(set("name", "Ada"));
+    let told = page.read_until("commits name");
+    assert!(!told.contains(CALM), "{told}");
+    while page.session.world().clients().any(|client| client.operation().is_some()) {
+        assert!(page.read().contains("commits name"));
+    }
+}
+
+#[test]
+fn nothing_is_calm_while_a_follower_times_out() {
+    let [play, _] = both_views();
+    for (mut page, leader) in [play, with_leader(playing(&scenario(1, 5, THESIS), 0.02))] {
+        let follower = (leader + 1) % 5;
+        let link = Some((leader, follower));
+        let slow = NetworkUpdate { link, latency_ms: Some((900.0, 900.0)), ..NetworkUpdate::default() };
+        page.session.update(ClusterMsg::Network(slow));
+        page.read_until(&format!("node-{follower} waits for a heartbeat"));
+        let told = page.read_until(&format!("node-{follower} times out"));
+        assert!(!told.contains(CALM), "{told}");
+    }
+}
+
+#[test]
+fn a_lost_write_gets_its_reason() {
+    let (mut page, _) = Page::led(0.02);
+    page.session.update(set("name", "Ada"));
+    let request = page
+        .session
+        .world()
+        .flights()
+        .find(|flight| matches!(*flight.payload, NetworkPayload::Request { .. }));
+    page.session.update(ClusterMsg::Drop(request.expect("it is on its way").id));
+    let told = page.read_until("commits name");
+    assert!(told.contains("was lost") && !told.contains(CALM), "{told}");
+}
+
+#[test]
+fn play_is_as_slow_in_the_round_of_a_read_as_before_it() {
+    let [(mut page, _), _] = both_views();
+    page.session.update(ClusterMsg::Request { op: Op::Get { key: "name".into() }, to: None, once: false });
+    let usual = page.session.span_at_default_speed(1_000.0);
+    page.read_until("asks a majority");
+    assert_eq!(page.session.span_at_default_speed(1_000.0), usual);
 }

@@ -11,6 +11,7 @@ use super::present_tests::is_next_step;
 use super::statement::Statement;
 use crate::analysis::data::op_of;
 use crate::analysis::news::News;
+use crate::analysis::request_wait::Wait;
 use crate::analysis::states::State;
 use crate::analysis::tally::Quorum;
 use crate::msg::{ClusterMsg, LibraryMsg, Msg, PageView, PlaybackMsg, is_you};
@@ -219,13 +220,28 @@ impl Witness {
             State::LeaderPaused { leader } => {
                 self.server(leader).is_paused && self.server(leader).role == Some(RoleName::Leader)
             }
-            State::Unanswered { by } => {
-                let asked = self.events.iter().rev().find_map(|event| match &event.kind {
-                    EventKind::Send { from: Endpoint::Client(client), to, .. } if is_you(client) => Some(to),
-                    _ => None,
-                });
-                asked == Some(&Endpoint::Node(by)) && !self.runs(by)
+            State::TwoLeaders { old, new, is_same_term } => {
+                [old, new].iter().all(|id| self.is(*id, RoleName::Leader))
+                    && self.server(old).term <= self.server(new).term
+                    && is_same_term == (self.server(old).term == self.server(new).term)
             }
+            State::LateCandidate { node, leader } => {
+                self.leads(leader)
+                    && self.is(node, RoleName::Candidate)
+                    && self.server(node).term <= self.server(leader).term
+            }
+            State::LaterTerm { node, leader } => {
+                self.leads(leader) && self.server(node).term > self.server(leader).term
+            }
+            State::Conflicting { node, leader } => {
+                self.leads(leader) && !self.holds(self.server(leader).last, self.server(node).last)
+            }
+            State::HeartbeatOverdue { node } => self.runs(node) && self.server(node).role.is_none(),
+            State::AnswersLost { node, leader } => self.leads(leader) && !self.works(node, leader),
+            State::Uncommitted { leader } => {
+                self.leads(leader) && self.server(leader).commit < self.server(leader).last.index
+            }
+            State::Waiting(wait) => self.confirms_wait(wait),
             State::NoLeader => self.servers.iter().all(|it| it.role != Some(RoleName::Leader)),
             State::Degraded { leader, running, voters } => {
                 let all = self.configuration(leader).all_voters();
@@ -236,7 +252,31 @@ impl Witness {
             State::Leading { leader } => {
                 self.leads(leader)
                     && self.configuration(leader).all_voters().into_iter().all(|id| self.runs(id))
+                    && self.ids().all(|id| id == leader || !self.runs(id) || self.server(id).role.is_none())
+                    && self.server(leader).commit == self.server(leader).last.index
             }
+        }
+    }
+
+    fn confirms_wait(&self, wait: Wait) -> bool {
+        let attempt = self.events.iter().rev().find_map(|event| match &event.kind {
+            EventKind::Send { from: Endpoint::Client(client), to: Endpoint::Node(to), .. }
+                if is_you(client) =>
+            {
+                Some((event.seq, *to))
+            }
+            _ => None,
+        });
+        let Some((sent, asked)) = attempt else { return false };
+        match wait {
+            Wait::NotRunning(node) => node == asked && !self.runs(node),
+            Wait::NoMajority(leader) => leader == asked && self.confirms_state(&State::LeaderCutOff { leader }),
+            Wait::NoLeader => self.confirms_state(&State::NoLeader),
+            Wait::Lost => self.events[sent as usize..].iter().any(|event| {
+                matches!(&event.kind, EventKind::Drop { payload, .. } if !matches!(**payload, NetworkPayload::Peer(_)))
+            }),
+            Wait::Searching { leader } => self.leads(leader),
+            Wait::Answer(node) => node == asked,
         }
     }
 
@@ -335,6 +375,10 @@ impl Witness {
             News::Replaced { node, count } => {
                 count > 0 && on(node, &|it| matches!(it.kind, EventKind::Truncate { .. }))
             }
+            News::OldLeaderRepaired { node, count } => {
+                self.leaders.values().any(|leader| *leader == node)
+                    && self.reports(event, &News::Replaced { node, count })
+            }
             News::SnapshotTaken { node } => {
                 on(node, &|event| matches!(event.kind, EventKind::Snapshot { .. }))
             }
@@ -409,13 +453,13 @@ fn every_statement_is_reached_and_is_true_and_fits() {
     }
     let states = "Behind Candidate CandidateCutOff Copying Degraded Disconnected DisksLost FollowerCutOff \
                   LeaderCutOff LeaderPaused Leading NoLeader OldLeader PreCandidate Refused Rivals SplitVote \
-                  TooFewRunning TooSlow Unanswered \
+                  TooFewRunning TooSlow Waiting \
                   Answering PreCandidateCutOff PreVoteRefused Reading TooFewVotes";
     let news = "Read ChangeAsked Committed Crashed Cut Deposed Dropped Healed MembersCommitted Partitioned \
                 Paused Replaced Requested Resigned Restarted Resumed Retired SnapshotInstalled Transfer Wiped Won";
     verdicts.assert_true_and_reached(&[
         ("Shown", states),
-        ("State", "Joint OldEntries Recovering"),
+        ("State", "Joint OldEntries Recovering TwoLeaders LateCandidate LaterTerm Conflicting HeartbeatOverdue AnswersLost Uncommitted"),
         ("News", news),
     ]);
 }
@@ -482,11 +526,12 @@ fn an_election_is_narrated_as_soon_as_it_begins() {
 #[test]
 fn a_held_caption_changes_only_when_it_is_false() {
     let (mut page, leader) = Page::led(0.1);
+    page.session.update(set("city", "Oslo"));
+    let commit = page.play_until(|statement| kind(statement) == "Committed").statement;
     page.is_held = true;
-    let leading = page.after(set("city", "Oslo"));
-    assert_eq!(leading, Statement::State(State::Leading { leader }));
-    assert!((0..100).all(|_| page.frame().statement == leading));
-    assert_ne!(page.after(ClusterMsg::Crash(leader.0)), leading);
+    assert_eq!(page.after(set("city", "Rome")), commit);
+    assert!((0..100).all(|_| page.frame().statement == commit));
+    assert_ne!(page.after(ClusterMsg::Crash(leader.0)), commit);
 }
 
 #[test]
@@ -604,7 +649,6 @@ fn the_captions_tell_of_an_election_a_write_a_crash_and_a_restart() {
         "There is no leader, so each server waits for its timer: the ring around it.",
         "node-3 times out and asks for votes: it needs 3 of 5.",
         "node-3 becomes the leader of term 2 with the first 3 votes, a majority.",
-        "node-3 has entries of an old term. It commits them only with an entry of its own term.",
         "node-3 is the leader, and 4 of 5 servers are running: still a majority.",
         "node-1 restarts with its log. It rebuilds its data when it learns what is committed.",
         "node-1 still has its log, and learns from node-3 what it missed and what is committed.",

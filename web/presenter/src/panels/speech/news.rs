@@ -89,7 +89,9 @@ fn parts_named_by(news: &News) -> &'static [Part] {
     match news {
         News::Violation => &[Part::Checks],
         News::Crashed { was_leader: true, .. } => &[Part::Roles, Part::Heartbeats],
-        News::Restarted { .. } | News::Replaced { .. } => &[Part::Roles, Part::Logs],
+        News::Restarted { .. } | News::Replaced { .. } | News::OldLeaderRepaired { .. } => {
+            &[Part::Roles, Part::Logs]
+        }
         News::Won { .. } | News::Deposed { .. } => &[Part::Roles, Part::Terms],
         News::Resigned { .. } | News::Retired { .. } => &[Part::Roles],
         _ => &[],

@@ -81,13 +81,15 @@ pub(in crate::session) fn pace(run: &ActiveRun) -> f64 {
     {
         // The visitor has waited long, so nothing else holds the run up.
         let is_copying = leader.log().iter_from(leader.commit_index().next()).any(is_yours);
-        return if is_copying { OVERDUE } else { SEARCHING };
+        return if is_copying || is_confirming_read(world) { OVERDUE } else { SEARCHING };
     }
     if let Some(slowest) = slowest_to_watch(world, |entry| entry.payload != Payload::Noop) {
         return slowest;
     }
     let Some(leader) = leader else { return LEADERLESS };
-    if has_searching_client(world) {
+    if is_confirming_read(world) {
+        WATCHING
+    } else if has_searching_client(world) {
         SEARCHING
     } else if run.later_steps().is_empty() && !has_lagging_follower(world, leader) {
         // There is nothing to hurry to.
@@ -95,6 +97,11 @@ pub(in crate::session) fn pace(run: &ActiveRun) -> f64 {
     } else {
         IDLE
     }
+}
+
+/// Whether a read waits for a round that can succeed. The messages of that round look like mere heartbeats.
+fn is_confirming_read(world: &World) -> bool {
+    servers(world).any(|node| node.round_of_read().is_some() && reaches_majority(world, node.id()))
 }
 
 /// Whether a server that the leader reaches has yet to learn the leader's commit index.
@@ -106,7 +113,10 @@ fn has_lagging_follower(world: &World, leader: &Node<Switchable>) -> bool {
 /// Returns the pace of a task that has this speed. It is fast only while clients or servers wait for a timeout, and nothing
 /// is under way on which the student may want to act.
 pub(in crate::session) fn pace_of_task(world: &World, speed: f64) -> f64 {
-    if slowest_to_watch(world, |_| true).is_some() || servers(world).any(|node| is_writing(world, node)) {
+    if slowest_to_watch(world, |_| true).is_some()
+        || is_confirming_read(world)
+        || servers(world).any(|node| is_writing(world, node))
+    {
         return WATCHING;
     }
     let leader = world.leading().filter(|leader| reaches_majority(world, leader.id()));
