@@ -21,6 +21,27 @@ pageTest("A sheet of questions is answered, and the course says how many were ri
   await course(page).getByText("1 of 2 answers right").waitFor();
 });
 
+pageTest("A question keeps its cluster, shows its verdict after a double click, and can be answered again", { fragment: "#questions=3.2" }, async ({ page }) => {
+  await choose(page, "node-3", "Crash");
+  await page.getByText("it is about the servers as they are now").first().waitFor();
+  await press(page, "That is my answer");
+  await says(page, "Not quite.");
+  await page.locator(".lesson-next").dispatchEvent("click", { detail: 2 });
+  await frame(page);
+  await says(page, "Not quite.");
+  await press(page, "Back");
+  await card(page).getByLabel("its commit index").waitFor();
+});
+
+pageTest("The handout of a question about timers has them, on one sheet", { fragment: "#lesson=1.2" }, async ({ page }) => {
+  await says(page, "Which server will lead?");
+  const pdf = (await page.pdf({ format: "A4" })).toString("latin1");
+  assert.equal(pdf.match(/\/Type ?\/Page\b/g).length, 1);
+  await page.emulateMedia({ media: "print" });
+  await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+  await page.locator(".handout").getByText("Time left on the election timers").waitFor();
+});
+
 pageTest("A wrong answer in practice is shown on the stage", { fragment: "#practice=3" }, async ({ page }) => {
   await says(page, "Practice 3");
   await press(page, "That is my answer");

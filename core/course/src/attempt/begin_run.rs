@@ -120,45 +120,20 @@ impl Attempt {
         Some(self.new_run(start, start.at))
     }
 
-    /// Whether the current page needs another run than this one, which the attempt has begun last.
+    /// Whether a turn to the current page must show the run of [`Attempt::begin_run`], instead of going on with this
+    /// one, which the attempt has begun last.
     pub fn needs_new_run(&self, run: &Run) -> bool {
         if self.state.run_of != self.run_of_page() || self.state.shows_consequence {
             return true;
         }
-        match (self.page(), self.state.run_of) {
-            (Page::Idea, _) => false,
-            (Page::Question, _) if self.has_left_the_question(run) => true,
-            (_, RunOf::Task(_)) => {
-                self.state.was_shown || matches!(self.standing(run), Some(Standing::Failed(_)))
-            }
-            // The answer is about the lesson's own run, whatever the student has done to this one.
-            (Page::Answer, _) => true,
-            // A question whose answer or decision has a moment of its own must be asked exactly at the start of its
-            // page.
-            (Page::Question, _)
-                if self.proof_at.or(self.case_at).is_some() && run.now() != self.start_time() =>
-            {
-                true
-            }
-            (_, RunOf::Cards(scene)) => self.is_behind_or_ahead(run, scene),
+        match self.page() {
+            Page::Idea => false,
+            Page::Task(_) => self.state.was_shown || matches!(self.standing(run), Some(Standing::Failed(_))),
+            // These texts describe the script's run, whatever the student has done to this one.
+            Page::Question | Page::Answer => true,
+            // Without conditions, the script has no moment for each card, so only the student moves the run.
+            Page::Card(_) => self.lesson.guide.cards.iter().any(|page| page.when.is_some()),
         }
-    }
-
-    /// Whether a run lacks something that an earlier page asks for, or has already passed what the student is about to
-    /// watch.
-    fn is_behind_or_ahead(&self, run: &Run, scene: Option<usize>) -> bool {
-        let pages_done = self.cards_before();
-        let start = self.start_time();
-        for ((page, _), judge) in judged_pages(&self.lesson, scene).zip(run.judges()) {
-            let Some(expected_at) = self.card_times[page] else { continue };
-            let is_met = judge.met_at().is_some();
-            let is_behind = page < pages_done && !is_met;
-            let is_ahead = page >= pages_done && is_met && expected_at > start;
-            if is_behind || is_ahead {
-                return true;
-            }
-        }
-        false
     }
 
     /// Returns how long the student waits, from the start of the current page's run, until each condition comes
@@ -200,23 +175,6 @@ impl Attempt {
         let done = self.cards_before();
         let earlier = judged_pages(&self.lesson, scene).filter(|(page, _)| *page < done);
         earlier.filter_map(|(page, _)| self.card_times[page]).fold(start, Ord::max)
-    }
-
-    /// Whether the question is about the logs of one moment, and the student has played on or changed the run.
-    fn has_left_the_question(&self, run: &Run) -> bool {
-        use crate::lesson::Question::{CouldBeLost, CouldWin, Forgotten, Removed};
-        let Lesson { start, steps, prediction, .. } = &self.lesson;
-        if !matches!(prediction.answer, CouldWin(_) | CouldBeLost(_) | Forgotten(_) | Removed(_)) {
-            return false;
-        }
-        if run.now() != self.start_time() {
-            return true;
-        }
-        // The student has changed the run if it has a command, beyond the scenario's own, that the lesson does
-        // not plan.
-        let planned = start.moments(steps);
-        let mut added_steps = run.journal().iter().skip(start.scenario.steps.len());
-        added_steps.any(|step @ (at, _)| *at <= start.at || !planned.contains(step))
     }
 
     /// Returns the run that the current page needs, which need not be the one that was begun last.

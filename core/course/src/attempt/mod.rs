@@ -64,6 +64,10 @@ pub struct AttemptState {
     pub shows_everything: bool,
     /// Whether this run shows what a wrong answer would cause. No other page can go on with it.
     pub shows_consequence: bool,
+    /// The latest answer since the lesson was opened. It gets the verdict, while the progress keeps the first one.
+    pub latest_answer: Option<Vec<AnswerPart>>,
+    /// Whether the student has answered since the turn to this page.
+    has_answered: bool,
     /// The page within the step, counted from 0.
     page: usize,
     /// Whether the button of this page has selected what the page is about.
@@ -94,9 +98,7 @@ impl Attempt {
         let pages = pages(&lesson);
         let steps = pages::steps(&lesson, &pages);
         let card_times = card_times(&lesson);
-        // An answered question that stands alone opens with its answer.
-        let page = if lesson.cards.is_empty() && progress.said.is_some() { 1 } else { 0 };
-        let state = AttemptState { progress, page, ..AttemptState::default() };
+        let state = AttemptState { progress, ..AttemptState::default() };
         let case_at = lesson.moment_of_case();
         let attempt =
             Attempt { lesson, pages, state, steps, card_times, case_at, proof_at: None, met_at: None };
@@ -150,6 +152,7 @@ impl Attempt {
         state.page = page;
         state.hints = 0;
         state.has_selected = false;
+        state.has_answered = false;
         if self.pages[position] == Page::Answer && state.progress.said.is_some() {
             state.progress.seen = true;
         }
@@ -167,7 +170,7 @@ impl Attempt {
                     self.selection().map_or(Action::Next, Action::Select)
                 }
             }
-            Page::Question if progress.said.is_none() => Action::Answer,
+            Page::Question if self.waits_for_answer() => Action::Answer,
             Page::Question if self.question_shows_answer() => Action::Demonstrate,
             Page::Task(task) if !progress.solved.contains(&task) => match self.standing(run) {
                 Some(Standing::Open(_)) => Action::Play,
@@ -192,19 +195,25 @@ impl Attempt {
         card.select.is_none() && (card.when.is_none() || is_true_at_once)
     }
 
-    /// Whether the student has not answered the question yet, nor skipped it.
+    /// Whether the question offers its choices, or is still to come for the first time since the lesson was opened.
     pub fn is_unanswered(&self) -> bool {
-        self.state.progress.said.is_none() && self.pages[self.position()..].contains(&Page::Question)
+        let is_ahead = self.pages[self.position()..].contains(&Page::Question);
+        self.waits_for_answer() || (is_ahead && self.state.latest_answer.is_none())
     }
 
-    /// Whether the question is the current page, and has no answer. The run must wait for it.
+    /// Whether the question offers its choices, as it does after each turn to it. The run must wait for the answer.
     pub fn waits_for_answer(&self) -> bool {
-        self.is_unanswered() && self.page() == Page::Question
+        self.page() == Page::Question && !self.state.has_answered
     }
 
-    /// Takes the student's answer, and its words.
+    /// Takes the student's answer, and its words. Only the first answer counts in the progress.
     pub fn answer(&mut self, answer: Vec<AnswerPart>, words: String, right: &[AnswerPart]) {
+        self.state.has_answered = true;
+        self.state.latest_answer = Some(answer.clone());
         let progress = &mut self.state.progress;
+        if progress.said.is_some() {
+            return;
+        }
         progress.missed = !is_same_answer(&answer, right);
         progress.answer = Some(answer);
         progress.said = Some(words);
@@ -235,13 +244,17 @@ impl Attempt {
         }
     }
 
-    /// Whether the stage must leave out the sites. If all pages before the open question had runs of their own, the
-    /// student has not seen the lesson's sites, and they could be the answer.
+    /// Whether the stage must leave out the sites.
     pub fn withholds_sites(&self) -> bool {
+        self.waits_for_answer() && self.could_sites_be_the_answer()
+    }
+
+    /// If all pages before the question have runs of their own, the student has not seen the lesson's sites.
+    pub fn could_sites_be_the_answer(&self) -> bool {
         let cards = &self.lesson.guide.cards;
-        let earlier = &self.pages[..self.position()];
+        let mut earlier = self.pages.iter().take_while(|page| **page != Page::Question);
         let has_own_run = |page: &Page| matches!(page, Page::Card(card) if cards[*card].scene.is_some());
-        self.waits_for_answer() && !earlier.is_empty() && earlier.iter().all(has_own_run)
+        self.pages[0] != Page::Question && earlier.all(has_own_run)
     }
 
     /// Whether a page of the lesson introduces sessions, or shows one.

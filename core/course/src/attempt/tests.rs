@@ -51,7 +51,6 @@ fn name(attempt: &Attempt) -> String {
 fn every_button_does_its_page_without_a_long_wait_and_leaves_the_run_that_the_next_page_needs() {
     for (mut attempt, mut timeline) in at_each(|page| matches!(page, Page::Card(_))) {
         let name = name(&attempt);
-        assert!(!attempt.needs_new_run(timeline.present()), "{name}");
         if attempt.action(timeline.present()) != Action::Demonstrate {
             continue;
         }
@@ -97,16 +96,6 @@ fn waiting_for_a_timer_is_played_faster_than_the_election() {
     let pace = pace::Pace::of(&run, &[], elected.now());
     let (waiting, voting) = (pace.at(run.now()).0, pace.at(elected.now() - Micros::from_millis(12)).0);
     assert!(waiting > 2.0 * voting, "{waiting}, {voting}");
-}
-
-#[test]
-fn a_page_restarts_if_the_run_has_passed_what_it_is_about() {
-    for (mut attempt, mut timeline) in at_each(|page| matches!(page, Page::Card(_))) {
-        if attempt.action(timeline.present()) == Action::Demonstrate {
-            play(attempt.demonstrate(timeline.present()), &mut timeline);
-            assert!(attempt.needs_new_run(timeline.present()), "{}", name(&attempt));
-        }
-    }
 }
 
 /// Links and stored progress count the cards, the question, the tasks and the idea, however many pages they have.

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::rng::Rng;
 use mini_raft_core::sim::Endpoint;
+use mini_raft_course::attempt::Page;
 use mini_raft_course::moves::{Move, SmallMove};
 use mini_raft_course::parts::{Part, Parts};
 
@@ -240,7 +241,10 @@ impl<'a> Screen<'a> {
     /// An entry is filled on the screen exactly if it is so in the exports, and read aloud as known to be committed.
     fn compare_entries(&mut self) {
         let (rows, names) = (self.logs.rows.clone(), self.session.names());
-        let (printed, mut marks) = (handout(self.session).blocks, Vec::new());
+        // Beside an answer, the handout has the logs of the question.
+        let is_answer = self.session.course.open().is_some_and(|open| open.attempt.page() == Page::Answer);
+        let printed = if is_answer { Vec::new() } else { handout(self.session).blocks };
+        let mut marks = Vec::new();
         for (position, row) in rows.iter().enumerate() {
             for cell in cell_views(row, None, None) {
                 let (index, mark) = (cell.entry.index, cell.picture.mark);

@@ -96,7 +96,7 @@ pub(super) fn latest_term(world: &World) -> Term {
 }
 
 /// Returns a server's term and its vote in that term. For a crashed server, they come from its disk.
-pub(super) fn vote_of(machine: &Machine) -> (Term, Option<NodeId>) {
+pub(crate) fn vote_of(machine: &Machine) -> (Term, Option<NodeId>) {
     let disk = machine.disk().hard_state();
     machine.node().map_or((disk.current_term, disk.voted_for), |node| (node.current_term(), node.voted_for()))
 }

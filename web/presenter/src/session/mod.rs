@@ -160,6 +160,8 @@ impl PageSession {
         }
         if self.would_reveal_answer(&msg) {
             self.player.notices.refuse(text::lesson::ANSWER_FIRST.get());
+        } else if self.would_change_question(&msg) {
+            self.player.notices.refuse(text::lesson::CLUSTER_OF_QUESTION.get());
         } else {
             let is_handled = self.steer_message_log(&msg) || self.steer_by_hand(&msg);
             if !is_handled {
@@ -347,6 +349,20 @@ impl PageSession {
             | Msg::Odds(OddsMsg::Start) => open.attempt.is_unanswered(),
             _ => false,
         }
+    }
+
+    /// Whether this message would change the cluster about which a question offers its choices.
+    fn would_change_question(&self, msg: &Msg) -> bool {
+        use crate::msg::BranchMsg::{LeaveOut, LeaveOutRest, Redo, Switch, Undo};
+        let changes_cluster = matches!(
+            msg,
+            Msg::Cluster(_)
+                | Msg::MenuKey { .. }
+                | Msg::Branch(Undo | Redo | Switch(_) | LeaveOut(_) | LeaveOutRest)
+                | Msg::Odds(OddsMsg::Open(_))
+        );
+        changes_cluster
+            && self.course.lesson_of(self.run()).is_some_and(|open| open.attempt.waits_for_answer())
     }
 
     /// Tells the other parts what the player has done.

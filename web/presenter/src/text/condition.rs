@@ -75,11 +75,12 @@ fn clauses(checks: &[Check]) -> Vec<String> {
     checks.iter().map(clause).collect()
 }
 
-/// Says that a condition is not true: `node-3 does not lead`.
+/// Says that a condition is not true: `it is not true that entry 2 is committed`.
 pub fn opposite(check: &Check) -> String {
     match check {
         Check::Not(check) => clause(check),
-        Check::Leader(LeaderIs::Node(node)) => tr!("{node} does not lead"),
+        // An old or a paused leader meets this condition, and still wears its crown.
+        Check::Leader(LeaderIs::Node(node)) => tr!("{node} is not the newest running leader"),
         Check::Entry(wanted @ EntryIs { on: 0, .. }) => tr!("a log has {entry}", entry = entry(wanted)),
         Check::Event(_) | Check::Then(_) => {
             tr!("it does not happen that {condition}", condition = clause(check))

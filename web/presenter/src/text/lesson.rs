@@ -14,6 +14,10 @@ use crate::{phrase, t, tr};
 pub const ANSWER_FIRST: Phrase =
     phrase!("First answer the question of the lesson: what do you think will happen?");
 
+/// Why the student cannot change the cluster yet.
+pub const CLUSTER_OF_QUESTION: Phrase =
+    phrase!("First answer the question: it is about the servers as they are now.");
+
 /// The notice after a file with the progress was opened.
 pub const PROGRESS_OPENED: Phrase = phrase!("Your progress in the lessons now includes that in the file.");
 

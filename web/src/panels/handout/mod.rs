@@ -92,6 +92,9 @@ fn Moment() -> impl IntoView {
                 {(!view.left_out.is_empty()).then(|| view! { <p>{view.left_out}</p> })}
                 {view.blocks.into_iter().map(|block| view! { <Block block/> }).collect_view()}
             </section>
+            <ul class="handout-circumstances">
+                {view.circumstances.iter().map(|words| view! { <li>{named(words)}</li> }).collect_view()}
+            </ul>
             <Show when=move || has_diagram>
                 <section class="handout-diagram">
                     <h2>{t!("Diagram: time runs downwards")}</h2>

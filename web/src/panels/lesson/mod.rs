@@ -200,11 +200,15 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
     let kind = Memo::new(move |_| view.read().button.kind);
     let name = Memo::new(move |_| view.read().button.name.clone());
     let press = move |event: MouseEvent| {
+        // The second half of a double click must neither answer a question with nothing, nor skip its verdict.
+        if event.detail() > 1 && view.with_untracked(|view| view.question.is_some() || view.answer.is_some())
+        {
+            event.prevent_default();
+            return;
+        }
         match kind.get_untracked() {
-            // A double click on the page before must not answer the question with nothing.
-            ButtonKind::Answer if event.detail() > 1 => event.prevent_default(),
             ButtonKind::Answer => {
-                // Nor must a student who has not seen the choices yet.
+                // A student who has not seen the choices yet does not mean to answer with nothing.
                 if scroll::reveal_unseen_choices() {
                     // A screen reader notices no scrolling.
                     browser::focus_without_scrolling(".lesson-question input");

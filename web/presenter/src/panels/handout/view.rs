@@ -1,13 +1,17 @@
 //! What a handout says about a run.
 
 use mini_raft_core::lesson::Question;
+use mini_raft_core::sim::World;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Part;
 
+use super::circumstances;
 use crate::cluster_view::log::{LogRow, log_rows};
+use crate::cluster_view::nodes::{NodeView, node_view};
 use crate::graphics::entry::EntryView;
 use crate::panels::decision::view::CaseView;
 use crate::session::{OpenLesson, PageSession, choices};
+use crate::text::Names;
 use crate::{text, tr, trn};
 
 /// The number of entries side by side, so that each is readable on a sheet in portrait.
@@ -26,6 +30,8 @@ pub struct HandoutView {
     pub moment: String,
     /// The question, if the page shows one.
     pub question: Option<QuestionView>,
+    /// What the logs do not show, such as cut links and timers.
+    pub circumstances: Vec<String>,
     /// Whether the diagram follows. It does not if it could give an answer away, if the lesson does not show it, or if
     /// nothing has happened yet.
     pub has_diagram: bool,
@@ -67,31 +73,41 @@ pub struct RowView {
     pub cells: Vec<Option<EntryView>>,
 }
 
-/// Returns the handout of the present moment.
+/// Returns the handout of the present moment. On the pages of a question and its answer, that is the question's moment.
 pub fn handout(session: &PageSession) -> HandoutView {
     let open = session.course.lesson_of(session.run());
     let asking = open.filter(|open| matches!(open.attempt.page(), Page::Question | Page::Answer));
-    let question = asking.map(|open| question_view(session, open));
+    let question = asking.map(question_view);
     let has_own_logs = question.as_ref().is_some_and(|question| question.are_logs || question.case.is_some());
     if has_own_logs && let Some(open) = asking {
         // Such a question is about no run.
         return HandoutView { title: open.title().to_owned(), question, ..HandoutView::default() };
     }
-    let rows = log_rows(session.world(), 1..u64::MAX, text::payload_label);
+    let world = asking.map_or(session.world(), OpenLesson::world_of_question);
+    let names = session.names();
+    let nodes = if asking.is_some() { asked_nodes(world) } else { session.stage().nodes };
+    let mut circumstances = circumstances::of_cluster(world);
+    if let Some(open) = asking {
+        circumstances.extend(circumstances::of_question(open, &names));
+    }
+    let label =
+        if names.has_request_numbers { text::labels::numbered_entry_words } else { text::payload_label };
+    let rows = log_rows(world, 1..u64::MAX, label);
     let last = rows.iter().map(|row| row.last).max().unwrap_or_default();
     let first = first_printed_index(&rows, last);
     let is_hidden = open.and(session.course.parts()).is_some_and(|parts| !parts.has(Part::Laboratory));
     HandoutView {
-        has_diagram: question.is_none() && !is_hidden && session.world().event_count() > 0,
+        has_diagram: question.is_none() && !is_hidden && world.event_count() > 0,
         // The scenario of a lesson has its title, in English.
         title: match open {
             Some(open) => open.title().to_owned(),
             None => text::scenario_name(&session.run_name()),
         },
         question,
+        circumstances,
         moment: tr!(
             "At {moment} of the run with seed {seed}",
-            moment = text::moment(session.world().now()),
+            moment = text::moment(world.now()),
             seed = session.run().seed
         ),
         left_out: if first > 1 {
@@ -99,12 +115,21 @@ pub fn handout(session: &PageSession) -> HandoutView {
         } else {
             String::new()
         },
-        blocks: blocks(session, &rows, first, last),
+        blocks: blocks(&nodes, &names, &rows, first, last),
     }
 }
 
+/// Returns the servers as the stage shows them beside an open question.
+fn asked_nodes(world: &World) -> Vec<NodeView> {
+    world
+        .machines()
+        .iter()
+        .map(|machine| NodeView { is_asked: true, ..node_view(world, machine, false) })
+        .collect()
+}
+
 /// Returns the question of a lesson, without the marks for bold words.
-fn question_view(session: &PageSession, open: &OpenLesson) -> QuestionView {
+fn question_view(open: &OpenLesson) -> QuestionView {
     let lesson = &open.attempt.lesson;
     let logs = if let Question::Logs(logs) = &lesson.prediction.answer { Some(logs) } else { None };
     let case = open.case.as_ref().map(|case| {
@@ -112,10 +137,13 @@ fn question_view(session: &PageSession, open: &OpenLesson) -> QuestionView {
         (words.replace("**", ""), CaseView::asked(case))
     });
     QuestionView {
-        ask: text::lesson::question(open.unit, lesson, session.world()).replace("**", ""),
+        ask: open.question().replace("**", ""),
         choices: match &case {
             Some((_, case)) => case.printed_choices(),
-            None => choices(open.unit, lesson, session.world()).into_iter().map(|(_, name)| name).collect(),
+            None => choices(open.unit, lesson, open.world_of_question())
+                .into_iter()
+                .map(|(_, name)| name)
+                .collect(),
         },
         case,
         are_logs: logs.is_some(),
@@ -133,14 +161,12 @@ fn first_printed_index(rows: &[LogRow], last: u64) -> u64 {
 }
 
 /// Cuts the indexes from `first` to `last` of all logs into blocks that fit the width of a sheet.
-fn blocks(session: &PageSession, logs: &[LogRow], first: u64, last: u64) -> Vec<BlockView> {
-    let stage = session.stage();
-    let names = session.names();
+fn blocks(nodes: &[NodeView], names: &Names, logs: &[LogRow], first: u64, last: u64) -> Vec<BlockView> {
     let columns = if last <= COLUMNS_MAX { COLUMNS_MAX } else { COLUMNS };
     let mut blocks = Vec::new();
     for start in (first..=last).step_by(columns as usize) {
         let end = last.min(start + columns - 1);
-        let rows = logs.iter().zip(&stage.nodes).map(|(log, node)| RowView {
+        let rows = logs.iter().zip(nodes).map(|(log, node)| RowView {
             name: names.node(log.node),
             state: tr!("{role}, term {term}", role = node.word(), term = node.term),
             cells: (start..=end).map(|index| cell(log, index, index == end)).collect(),

@@ -31,6 +31,7 @@ fn a_stored_answer_keeps_its_verdict_when_the_choices_get_other_words() {
         let questions = session.course.syllabus.questions(1);
         let question = questions.iter().position(|(name, _)| name == "isolated-leader").expect("it is there");
         session.update(CourseMsg::Open(Unit::Question { sheet: 1, question }));
+        session.update(CourseMsg::Turn(crate::msg::Direction::Next));
         let answer = lesson_view(&session).and_then(|view| view.answer).expect("it is answered");
         assert_eq!((answer.is_right, answer.verdict.contains("was wrong")), (Some(!missed), missed));
     }
@@ -176,7 +177,10 @@ fn a_snapshot_can_come_late_only_while_a_copy_exists_or_will_be_sent() {
 fn a_task_without_names_takes_its_words_from_its_condition() {
     let file = include_str!("../../../../../tests/data/released/09daaf4/teachers-lesson.json");
     let parts = parts_after(Lesson::from_json(file).expect("a lesson"), &[crash(1000, 3)], 1010);
-    assert_eq!(parts, ["open: A server leads. Nobody leads now.", "done: node-3 does not lead."]);
+    assert_eq!(
+        parts,
+        ["open: A server leads. Nobody leads now.", "done: node-3 is not the newest running leader."]
+    );
     let mut unnamed = lesson(0);
     unnamed.guide.part_names.clear();
     assert_eq!(
@@ -391,10 +395,13 @@ fn the_stage_gives_its_verdict_only_after_the_answer() {
         session.update(CourseMsg::GoTo(page));
         note(&scene(&session), f64::INFINITY)
     };
-    for (question, page, said) in [("#lesson=3.2", 2, "No."), ("#lesson=7.3", 0, "Yes.")] {
+    // The first of these pages is the question itself, which is asked again.
+    for (question, page, said, is_told) in
+        [("#lesson=3.2", 2, "No.", false), ("#lesson=7.3", 0, "Yes.", true)]
+    {
         let mut unanswered = PageSession::new(1.0);
         unanswered.update(Msg::OpenLink(question.to_owned()));
         assert_eq!(note_at(unanswered, page), [], "{question}");
-        assert_ne!(note_at(answered(question, &[said]), page), [], "{question}");
+        assert_eq!(!note_at(answered(question, &[said]), page).is_empty(), is_told, "{question}");
     }
 }

@@ -248,11 +248,11 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
         at,
         kind: page_kind(page),
         figure: figure(session),
-        say: page_text(open, action, session),
+        say: page_text(open, action),
         state: state(open, &parts, session),
         parts,
         question: (action == Action::Answer).then(|| question(open, session)),
-        answer: (page == Page::Answer).then(|| answer(open, session)),
+        answer: (page == Page::Answer).then(|| answer(open)),
         rule: task.map(|task| task_rule(task, session)).unwrap_or_default(),
         hint: task.map(|task| strings::hint(open.unit, &task.hints, attempt.state.hints)).unwrap_or_default(),
         button: button(open, action, session),
@@ -275,12 +275,12 @@ fn page_kind(page: Page) -> &'static str {
 }
 
 /// Returns the main text of the card, in which `**` marks bold words.
-fn page_text(open: &OpenLesson, action: Action, session: &PageSession) -> String {
+fn page_text(open: &OpenLesson, action: Action) -> String {
     match (open.attempt.page(), &open.case) {
         (Page::Question, Some(case)) if action == Action::Answer => {
             format!("{}\n\n{}", decision::you(case), decision::message(case))
         }
-        (Page::Question, _) => text::lesson::question(open.unit, &open.attempt.lesson, session.world()),
+        (Page::Question, _) => open.question(),
         (Page::Task(_), _) => tr!("**Your task:** {task}", task = open.text()),
         (Page::Idea, _) => tr!("**The idea:** {idea}", idea = open.text()),
         _ => open.text().to_owned(),
@@ -438,7 +438,7 @@ fn question(open: &OpenLesson, session: &PageSession) -> QuestionView {
     let question = &open.attempt.lesson.prediction.answer;
     QuestionView {
         link: session.course.link(),
-        choices: choices(open.unit, &open.attempt.lesson, session.world()),
+        choices: choices(open.unit, &open.attempt.lesson, open.world_of_question()),
         many: allows_many(open),
         are_logs: matches!(question, Question::Logs(_)),
         beside: beside(question),
@@ -452,7 +452,7 @@ fn beside(question: &Question) -> String {
 }
 
 /// Returns the page after a question: the verdict, the right answer, and each choice with its reason.
-fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
+fn answer(open: &OpenLesson) -> AnswerView {
     let lesson = &open.attempt.lesson;
     let question = &lesson.prediction.answer;
     let (is_right, verdict) = verdict(open);
@@ -461,9 +461,7 @@ fn answer(open: &OpenLesson, session: &PageSession) -> AnswerView {
         verdict,
         right: right_answer(open),
         ask: match question {
-            Question::Choices(_) | Question::Number { .. } => {
-                strings::asked(&text::lesson::question(open.unit, lesson, session.world()))
-            }
+            Question::Choices(_) | Question::Number { .. } => strings::asked(&open.question()),
             _ => String::new(),
         },
         choices: (0..open.choices().len()).map(|position| choice(open, position)).collect(),
@@ -485,8 +483,11 @@ fn verdict(open: &OpenLesson) -> (Option<bool>, String) {
         let is_right = !open.progress().missed;
         return (Some(is_right), strings::earlier_verdict(said, is_right));
     }
-    let is_right = Some(choices.iter().all(|choice| choice.is_chosen == Some(choice.is_right)));
-    (is_right, strings::verdict(is_right).to_owned())
+    let is_right = choices.iter().all(|choice| choice.is_chosen == Some(choice.is_right));
+    let was_first_right = !open.progress().missed;
+    let differs_from_score = open.attempt.state.latest_answer.is_some() && is_right != was_first_right;
+    let remark = if differs_from_score { t!("Your score keeps your first answer.") } else { "" };
+    (Some(is_right), text::sentences([strings::verdict(Some(is_right)), remark]))
 }
 
 /// Names the right choices in a sentence. Empty if they are logs or too long: the list of choices then shows them.

@@ -11,6 +11,8 @@ pub(super) mod stored_answers;
 mod tests;
 mod unfinished_tasks;
 
+use std::collections::BTreeMap;
+
 use mini_raft_core::lesson::Lesson;
 use mini_raft_core::scenario::Mistakes;
 use mini_raft_core::scenario::link::text_to_link;
@@ -46,6 +48,8 @@ pub struct Course {
     /// That file, packed for a link. Empty if it is too long.
     own_link: String,
     open: Option<OpenLesson>,
+    /// The unfinished tasks of the other lessons, by their names in the progress.
+    unfinished_elsewhere: BTreeMap<String, UnfinishedTasks>,
     /// Whether the student has left the open lesson. The run and the step stay as they are.
     is_left: bool,
 }
@@ -63,6 +67,8 @@ pub(super) struct LessonBookmark {
     is_left: bool,
     #[serde(default)]
     unfinished: UnfinishedTasks,
+    #[serde(default)]
+    unfinished_elsewhere: BTreeMap<String, UnfinishedTasks>,
 }
 
 impl Course {
@@ -296,14 +302,16 @@ impl Course {
             Unit::Question { sheet, question } if question >= self.syllabus.questions(sheet).len() => {
                 return Err("there is no such question".to_owned());
             }
-            unit => self.open_unit(unit, link.step, player),
+            Unit::Lesson(_) => self.open_unit(link.unit, link.step, player),
+            // The link to a question asks it, even if its answer was the last page on the screen.
+            unit => self.open_unit(unit, Some(0), player),
         }
         Ok(())
     }
 
     /// Opens the lesson of a file or a link, at this step.
     pub(super) fn open_own(&mut self, file: &str, step: usize, player: &mut Player) -> Result<(), Mistakes> {
-        self.enter_own(file)?;
+        self.enter_own(file, player)?;
         self.change_open(|open| {
             open.begin_at_step(step, player);
             open.set_speed(player);
@@ -341,6 +349,7 @@ impl Course {
             state: open.attempt.state.clone(),
             is_left: self.is_left,
             unfinished: open.unfinished.clone(),
+            unfinished_elsewhere: self.unfinished_elsewhere.clone(),
         })
     }
 
@@ -351,23 +360,27 @@ impl Course {
                 // Earlier versions kept the answers only in the bookmark.
                 let lessons = &mut self.syllabus.progress.lessons;
                 lessons.entry(name_of_own(file)).or_insert_with(|| bookmark.state.progress.clone());
-                self.enter_own(file).ok()?;
+                self.enter_own(file, player).ok()?;
             }
             None => {
-                self.enter(bookmark.unit);
+                self.enter(bookmark.unit, player);
             }
         }
         self.is_left = bookmark.is_left;
         let open = self.open.as_mut().filter(|open| open.unit == bookmark.unit)?;
         open.resume(bookmark.state.clone(), player)?;
         open.unfinished.clone_from(&bookmark.unfinished);
+        for (name, tasks) in &bookmark.unfinished_elsewhere {
+            // After the browser's Back, this session knows of later work than the bookmark.
+            self.unfinished_elsewhere.entry(name.clone()).or_insert_with(|| tasks.clone());
+        }
         self.store_progress();
         Some(())
     }
 
     /// Opens a lesson, at this step or where the student left it, or a question.
     fn open_unit(&mut self, unit: Unit, step: Option<usize>, player: &mut Player) {
-        let is_new = self.enter(unit);
+        let is_new = self.enter(unit, player);
         self.change_open(|open| {
             match step {
                 Some(step) => open.begin_at_step(step, player),
@@ -400,8 +413,9 @@ impl Course {
     fn turn_page(&mut self, player: &mut Player) {
         let Some(OpenLesson { unit, attempt, .. }) = self.open() else { return };
         let next = attempt.position() + 1;
-        // A question of a sheet that is skipped keeps its answer to itself.
-        let is_skipped = *unit != Unit::Own && attempt.lesson.cards.is_empty() && attempt.waits_for_answer();
+        // A question of a sheet that was never answered keeps its answer to itself.
+        let is_skipped =
+            *unit != Unit::Own && attempt.lesson.cards.is_empty() && attempt.state.progress.said.is_none();
         if next < attempt.pages.len() && !is_skipped {
             self.change_open(|open| open.go_to(next, player));
         } else if let Some(next) = self.syllabus.next(*unit) {
@@ -410,6 +424,10 @@ impl Course {
     }
 
     fn answer(&mut self, answer: Vec<AnswerPart>, player: &mut Player) {
+        // The second answer of a double click would turn the page of the verdict.
+        if !self.open().is_some_and(|open| open.attempt.waits_for_answer()) {
+            return;
+        }
         self.change_open(|open| open.answer(answer));
         let Some((unit, progress)) = self.open().map(|open| (open.unit, open.progress().clone())) else {
             return;
@@ -420,22 +438,22 @@ impl Course {
     }
 
     /// Opens a lesson or a question. Returns false if it was open, so that its run exists, or if there is none.
-    fn enter(&mut self, unit: Unit) -> bool {
+    fn enter(&mut self, unit: Unit, player: &Player) -> bool {
         self.is_left = false;
         if self.open.as_ref().is_some_and(|open| open.unit == unit) {
             return false;
         }
-        self.syllabus.lesson(unit).map(|lesson| self.replace_lesson(unit, lesson)).is_some()
+        self.syllabus.lesson(unit).map(|lesson| self.replace_lesson(unit, lesson, player)).is_some()
     }
 
     /// Opens a lesson that somebody has made.
-    fn enter_own(&mut self, file: &str) -> Result<(), Mistakes> {
+    fn enter_own(&mut self, file: &str, player: &Player) -> Result<(), Mistakes> {
         let lesson = Lesson::from_json(file)?;
         lesson.verify()?;
         self.is_left = false;
         self.own_file = file.to_owned();
         self.own_link = text_to_link(file).unwrap_or_default();
-        self.replace_lesson(Unit::Own, lesson);
+        self.replace_lesson(Unit::Own, lesson, player);
         Ok(())
     }
 
@@ -444,8 +462,14 @@ impl Course {
         if unit == Unit::Own { Some(name_of_own(&self.own_file)) } else { self.syllabus.name(unit) }
     }
 
-    /// Makes this lesson the open one, with the progress that is stored for it.
-    fn replace_lesson(&mut self, unit: Unit, lesson: Lesson) {
+    /// Makes this lesson the open one, with its stored progress and its unfinished tasks.
+    fn replace_lesson(&mut self, unit: Unit, lesson: Lesson, player: &Player) {
+        if let Some(open) = &mut self.open
+            && let Some(name) = open.name.clone()
+        {
+            open.keep_unfinished_task(player);
+            self.unfinished_elsewhere.insert(name, std::mem::take(&mut open.unfinished));
+        }
         let name = self.name(unit);
         let progress = name.as_ref().map(|name| self.syllabus.progress_in(name)).unwrap_or_default();
         let mut attempt = Attempt::new(lesson, progress);
@@ -457,7 +481,9 @@ impl Course {
                 .is_some_and(|open| open.unit != Unit::Own && open.attempt.state.shows_everything);
         // The run of the previous lesson now belongs to this one, so it is replaced and not kept.
         let run_id = self.open.as_ref().and_then(|open| open.run_id);
-        self.open = Some(OpenLesson::new(&self.syllabus, unit, name, attempt, run_id));
+        let unfinished = name.as_ref().and_then(|name| self.unfinished_elsewhere.remove(name));
+        let open = self.open.insert(OpenLesson::new(&self.syllabus, unit, name, attempt, run_id));
+        open.unfinished = unfinished.unwrap_or_default();
     }
 
     /// Changes the open lesson, and keeps its progress.

@@ -1,14 +1,15 @@
 //! The open lesson on the player: begins its runs, plays its demonstrations, and pauses when a page comes true.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::guide::Select;
 use mini_raft_core::lesson::{Question, RightAnswer};
+use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Setup, World};
 use mini_raft_core::timeline::Timeline;
-use mini_raft_course::answer::AnswerPart;
+use mini_raft_course::answer::{AnswerPart, is_same_answer};
 use mini_raft_course::attempt::{Attempt, AttemptState, Demo, NewRun, Page};
 use mini_raft_course::decision::{Case, Consequence};
 use mini_raft_course::parts::Parts;
@@ -54,6 +55,8 @@ pub struct OpenLesson {
     pub(super) selection: Option<Selection>,
     /// The tasks that go on where the student left them.
     pub(super) unfinished: UnfinishedTasks,
+    /// The run of [`OpenLesson::world_of_question`].
+    run_of_question: OnceCell<Run>,
     /// The last [`OpenLesson::choices`] and their language. They are kept because finding their reasons plays the run.
     choices: RefCell<Option<(usize, Rc<[CheckedChoice]>)>>,
     /// Whether the current card or task has only just come true, while the run plays.
@@ -82,6 +85,7 @@ impl OpenLesson {
             consequence: None,
             attempt,
             right: None,
+            run_of_question: OnceCell::new(),
             choices: RefCell::default(),
             name,
             run_id,
@@ -110,6 +114,16 @@ impl OpenLesson {
         self.words(self.attempt.text())
     }
 
+    /// The cluster that the question is about. The screen may show another moment, or the run of the answer.
+    pub fn world_of_question(&self) -> &World {
+        self.run_of_question.get_or_init(|| Attempt::run_at_question(&self.attempt.lesson)).world()
+    }
+
+    /// The question in words.
+    pub fn question(&self) -> String {
+        text::lesson::question(self.unit, &self.attempt.lesson, self.world_of_question())
+    }
+
     /// The choices with their reasons. There are none until [`OpenLesson::right`] is known.
     pub fn choices(&self) -> Rc<[CheckedChoice]> {
         let Some(right) = &self.right else { return Rc::default() };
@@ -119,7 +133,7 @@ impl OpenLesson {
         }
         let (_, choices) = kept.get_or_insert_with(|| {
             let lesson = &self.attempt.lesson;
-            let given = stored_answer(&lesson.prediction.answer, self.progress(), right);
+            let given = self.given_answer(right);
             let choices = checked_choices(self.unit, lesson, self.case.as_ref(), given.as_deref(), right);
             (i18n::language_id(), choices.into())
         });
@@ -151,10 +165,23 @@ impl OpenLesson {
         self.judge(player);
     }
 
-    /// Shows the page at this position with a new run.
+    /// Shows the page at this position with a new run, or with the student's work if it is an unfinished task.
     pub(super) fn begin_at(&mut self, position: usize, player: &mut Player) {
+        self.keep_unfinished_task(player);
         self.attempt.go_to(position);
         self.begin_run(player);
+        if let Page::Task(task) = self.attempt.page() {
+            self.unfinished.restore(task, player);
+        }
+    }
+
+    /// Keeps the student's work on a task, before another run of the course replaces it.
+    pub(super) fn keep_unfinished_task(&mut self, player: &Player) {
+        if let Some(run) = self.run_id.and_then(|id| player.run_with_id(id))
+            && let Some(task) = self.attempt.unfinished_task(run.present())
+        {
+            self.unfinished.keep(task, run);
+        }
     }
 
     /// Shows the step that a link names. If the lesson is shorter, shows its last page, and says so.
@@ -190,7 +217,8 @@ impl OpenLesson {
             position = 0;
             self.unfinished = UnfinishedTasks::default();
         }
-        self.begin_at(position, player);
+        self.attempt.go_to(position);
+        self.begin_run(player);
         self.attempt.state.hints = hints;
     }
 
@@ -261,15 +289,19 @@ impl OpenLesson {
         self.reveal_answer(right);
     }
 
-    /// The student's answer in words. If the question had other choices when it was answered, these are the stored words.
+    /// The student's latest answer in words, unless the question waits for another one.
     pub fn said(&self) -> Option<String> {
-        let choices = self.choices();
-        if choices.iter().all(|choice| choice.is_chosen.is_none()) {
-            return self.progress().said.clone();
+        if self.attempt.waits_for_answer() {
+            return None;
         }
-        let chosen = choices.iter().filter(|choice| choice.is_chosen == Some(true));
-        let parts: Vec<AnswerPart> = chosen.map(|choice| choice.part.clone()).collect();
-        Some(in_words(self.unit, &self.attempt.lesson, &parts))
+        let answer = self.attempt.state.latest_answer.as_ref()?;
+        Some(in_words(self.unit, &self.attempt.lesson, answer))
+    }
+
+    /// The answer that gets the verdict: the latest one, or else the stored one.
+    fn given_answer(&self, right: &[AnswerPart]) -> Option<Vec<AnswerPart>> {
+        let question = &self.attempt.lesson.prediction.answer;
+        self.attempt.state.latest_answer.clone().or_else(|| stored_answer(question, self.progress(), right))
     }
 
     pub(super) fn set_progress(&mut self, progress: LessonProgress) {
@@ -292,17 +324,26 @@ impl OpenLesson {
     }
 
     /// Begins the run again, at the moment at which the student needs it for the current page.
-    pub(super) fn begin_run(&mut self, player: &mut Player) {
+    fn begin_run(&mut self, player: &mut Player) {
         let run = self.attempt.begin_run();
         self.show_run(run, player);
     }
 
-    /// Returns to the run of the lesson, as the student left it if that is still known.
+    /// Returns to the run of the lesson, as the student left it if that is still known. An open question shows its own
+    /// run again, which another view may have changed.
     pub(super) fn return_to_run(&mut self, player: &mut Player) {
         if !self.owns(&player.run) {
             match player.previous_run_id() {
                 Some(id) if self.run_id == Some(id) => player.return_to_previous(),
                 _ => self.begin_run(player),
+            }
+        }
+        if self.attempt.waits_for_answer() {
+            let run = self.attempt.begin_run();
+            if !is_same_moment(&run.timeline, player.run.timeline()) {
+                // The changed run is now the student's own, so the player offers the way back to it.
+                self.run_id = None;
+                self.show_run(run, player);
             }
         }
         self.judge(player);
@@ -360,20 +401,13 @@ impl OpenLesson {
 
     /// Shows the run that the current page needs. An unfinished task is kept, and goes on when its page returns.
     fn replace_run(&mut self, player: &mut Player) {
-        if self.owns(&player.run)
-            && let Some(task) = self.attempt.unfinished_task(player.run.present())
-        {
-            self.unfinished.keep(task, &player.run);
-        }
-        if self.attempt.page() == Page::Answer {
-            let run = self.attempt.begin_run();
-            self.show_unless_same(run, player);
+        if let Page::Task(_) = self.attempt.page() {
+            self.begin_at(self.attempt.position(), player);
             return;
         }
-        self.begin_run(player);
-        if let Page::Task(task) = self.attempt.page() {
-            self.unfinished.restore(task, player);
-        }
+        self.keep_unfinished_task(player);
+        let run = self.attempt.begin_run();
+        self.show_unless_same(run, player);
     }
 
     fn show_unless_same(&mut self, run: NewRun, player: &mut Player) {
@@ -423,12 +457,12 @@ impl OpenLesson {
     /// server, it also finds the consequence.
     fn reveal_answer(&mut self, right: Vec<AnswerPart>) {
         let lesson = &self.attempt.lesson;
-        let progress = &self.attempt.state.progress;
-        let given = stored_answer(&lesson.prediction.answer, progress, &right);
+        let given = self.given_answer(&right).unwrap_or_default();
         self.choices.take();
-        if progress.missed
+        self.consequence = None;
+        if !is_same_answer(&given, &right)
             && let Some(case) = &self.case
-            && let Some([AnswerPart::Decision(given)]) = given.as_deref()
+            && let [AnswerPart::Decision(given)] = &given[..]
         {
             self.consequence = lesson.consequence(case, &|decision| decision == given);
         }

@@ -5,6 +5,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_course::progress::LessonProgress;
 
 use super::*;
+use crate::session::tests::session;
 
 fn progress(course: &Course) -> LessonProgress {
     course.open().expect("a lesson is open").progress().clone()
@@ -18,7 +19,7 @@ fn note(course: &mut Course, change: impl FnOnce(&mut LessonProgress)) {
 fn tab(storage: &str, unit: Unit) -> Course {
     let mut course = Course::default();
     assert_eq!(course.sync(storage), None, "reading changes nothing");
-    course.enter(unit);
+    course.enter(unit, &session().player);
     course
 }
 

@@ -1,4 +1,4 @@
-//! The student's work on the tasks of a lesson, kept while another page shows another run.
+//! The student's work on the tasks of a lesson, kept while another page or another lesson shows another run.
 
 use std::collections::BTreeMap;
 

@@ -47,6 +47,12 @@ impl Player {
         self.previous.as_ref()?.run.message_log.as_deref()
     }
 
+    /// The run with this id, if it is on the screen or is the previous one.
+    pub(in crate::session) fn run_with_id(&self, id: u64) -> Option<&ActiveRun> {
+        let previous = self.previous.iter().map(|previous| &previous.run);
+        previous.chain([&self.run]).find(|run| run.id == id)
+    }
+
     /// Starts another scenario, with its own seed, speed and break-points.
     pub(in crate::session) fn load(&mut self, scenario: Scenario, library_index: Option<usize>) {
         let seed = scenario.setup.seed;

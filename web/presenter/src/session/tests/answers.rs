@@ -5,7 +5,7 @@ use mini_raft_course::attempt::Page;
 use serde_json::{Value, json};
 
 use super::session;
-use crate::msg::{CourseMsg, Msg};
+use crate::msg::{CourseMsg, Direction, Msg};
 use crate::panels::lesson::view::{AnswerView, ChoiceSign, lesson_view};
 use crate::session::PageSession;
 use crate::session::course::stored_answers;
@@ -55,6 +55,7 @@ fn a_released_answer_is_found_after_its_choice_got_other_words() {
     let file = json!({"mini_raft_progress": 1, "lessons": {"14_questions.stubborn-candidate": answer}});
     assert_eq!(session.course.merge_file(&file.to_string()), Some(Ok(())));
     session.update(Msg::OpenLink("#questions=3.3".to_owned()));
+    session.update(CourseMsg::Turn(Direction::Next));
     let choices = lesson_view(&session).and_then(|view| view.answer).expect("it is answered").choices;
     let signs = Vec::from_iter(choices.iter().map(|choice| choice.sign));
     assert_eq!(signs, [ChoiceSign::Right, ChoiceSign::Mistaken, ChoiceSign::Wrong]);

@@ -224,6 +224,9 @@ fn the_answers_in_a_teachers_lesson_and_in_practice_stay() {
     {
         let mut before = session();
         before.update(open);
+        while before.page() != Some(Page::Question) {
+            before.update(CourseMsg::Turn(Direction::Next));
+        }
         before.update(CourseMsg::Answer(vec![AnswerPart::Choice(1)]));
         let after = reloaded(&mut before);
         assert_same(&before, &after);

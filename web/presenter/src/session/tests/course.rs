@@ -448,7 +448,6 @@ fn a_skip_in_a_lesson_does_not_stop_at_a_violation() {
     let lesson =
         lessons.iter().position(|(_, lesson)| lesson.title == "Break it").expect("it is in the course");
     let mut session = opened(lesson, 0);
-    learn(&mut session, CourseMsg::Answer(Vec::new()));
     let task = position_of(&session, Page::Task(0));
     learn(&mut session, CourseMsg::GoTo(task));
     learn(&mut session, CourseMsg::Show);

@@ -18,6 +18,7 @@ mod lecture_claims;
 mod lecture_messages;
 mod lecture_tasks;
 mod lectures;
+mod lesson_runs;
 mod live;
 mod menu;
 mod message_logs;

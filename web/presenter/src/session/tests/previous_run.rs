@@ -58,12 +58,12 @@ fn the_run_of_a_lesson_is_kept_only_if_the_student_has_changed_it() {
         session.update(LibraryMsg::Load(1));
         session.notice().title == KEPT.get()
     };
-    assert!(!is_kept_after("#lesson=5.3", |_| {}));
+    assert!(!is_kept_after("#lesson=5.4", |_| {}));
     assert!(!is_kept_after("#lesson=5.1", |session| {
         session.update(CourseMsg::Proceed);
         play_until(session, "the step ends", |session| !session.player.is_playing());
     }));
-    assert!(is_kept_after("#lesson=5.3", |session| session.update(ClusterMsg::Crash(1))));
+    assert!(is_kept_after("#lesson=5.4", |session| session.update(ClusterMsg::Crash(1))));
 }
 
 #[test]

@@ -88,6 +88,27 @@ fn a_task_goes_on_after_other_pages_and_a_reload() {
 }
 
 #[test]
+fn a_task_goes_on_after_other_lessons_and_a_reload() {
+    let link = |link: &str| Msg::OpenLink(link.to_owned());
+    let lesson = |number| Msg::from(CourseMsg::Open(Unit::Lesson(number)));
+    for (away, back) in [
+        (vec![lesson(2)], lesson(1)),
+        (vec![link("#lesson=2.5"), link("#practice=1")], link("#lesson=1.5")),
+        (vec![link("#lesson=1.2")], link("#lesson=1.5")),
+        (vec![LibraryMsg::Load(2).into(), lesson(3)], lesson(1)),
+    ] {
+        let mut session = half_done();
+        let left = work(&session);
+        away.iter().for_each(|msg| session.update(msg.clone()));
+        for mut session in [reloaded(&mut session), session] {
+            session.update(back.clone());
+            assert_eq!(work(&session), left, "{away:?}");
+            finish(&mut session);
+        }
+    }
+}
+
+#[test]
 fn a_task_begins_again_after_start_over_and_after_its_solution_was_shown() {
     let new = work(&at_task(1, 0));
     let whole_lesson = vec![CourseMsg::GoTo(0), CourseMsg::GoTo(usize::MAX), CourseMsg::StartOver];
