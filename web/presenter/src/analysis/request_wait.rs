@@ -6,7 +6,7 @@ use mini_raft_sim::servers::reaches_majority;
 
 use super::Analysis;
 use super::importance::Importance;
-use super::requests::Progress;
+use super::requests::{Progress, is_message_of};
 use super::states::runs;
 use super::visitor::latest_client;
 
@@ -54,7 +54,9 @@ pub(super) fn request_wait(analysis: Analysis, leader: Option<NodeId>) -> Option
         return Some(Wait::NotRunning(asked));
     }
     if operation.awaiting && analysis.is_leader(asked) && !reaches_majority(world, asked) {
-        return Some(Wait::NoMajority(asked));
+        // Such a leader may still answer, for example under a lease. That shows only once it has the request.
+        let is_under_way = world.flights().any(|flight| is_message_of(client, &flight.payload));
+        return Some(if is_under_way { Wait::Answer(asked) } else { Wait::NoMajority(asked) });
     }
     let Some(leader) = leader else { return world.leader().is_none().then_some(Wait::NoLeader) };
     if analysis.request(client)?.progress == Progress::AttemptLost {

@@ -203,7 +203,7 @@ pub(crate) fn is_left_over(client: &Client, now: Micros) -> bool {
     }
 }
 
-fn is_message_of(own: &Client, payload: &NetworkPayload) -> bool {
+pub(super) fn is_message_of(own: &Client, payload: &NetworkPayload) -> bool {
     match payload {
         NetworkPayload::Request { client, .. } | NetworkPayload::Reply { client, .. } => client == own.id(),
         NetworkPayload::Peer(_) => false,

@@ -187,7 +187,7 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
         }
         State::LeaderPaused { leader } if is_old_leader(world, leader) => server::are_paused(&[leader]),
         State::LeaderPaused { leader } => tr!("The leader, {leader}, is paused and sends no heartbeats."),
-        State::Waiting(wait) => waiting_request(wait),
+        State::Waiting(wait) => waiting_request(wait, may_cite_rule),
         State::Uncommitted { leader } => {
             tr!("{leader} is the leader, and has not committed its last entry yet.")
         }
@@ -219,12 +219,13 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
     }
 }
 
-fn waiting_request(wait: Wait) -> String {
+fn waiting_request(wait: Wait, may_cite_rule: bool) -> String {
     match wait {
         Wait::NotRunning(by) => tr!("Your request waits for {by}, which is not running."),
-        Wait::NoMajority(node) => {
+        Wait::NoMajority(node) if may_cite_rule => {
             tr!("Your request waits: {node} still acts as the leader, but cannot reach a majority.")
         }
+        Wait::NoMajority(node) => tr!("Your request is at {node}, which cannot reach a majority."),
         Wait::NoLeader => tr!("There is no leader, so your request waits."),
         Wait::Lost => tr!("Your request or its answer was lost, so your client still waits."),
         Wait::Searching { leader } => {
