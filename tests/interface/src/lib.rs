@@ -1,8 +1,13 @@
 //! Programs written for a released `mini-raft-core` compile with this one: no public item was removed, renamed or given
 //! another type. New items, variants of enums and fields of structs are allowed.
 //!
-//! `tests/data/released/COMMIT/public-items.txt` lists the items of a release, one a line. It is the file that this test
-//! leaves in `target/released-api/` at that commit.
+//! `released-items.txt` lists the items of all releases, one a line. After a release, run this test at its commit, and
+//! add the list that it has written:
+//!
+//! ```sh
+//! list=tests/interface/released-items.txt
+//! LC_ALL=C sort -u -o $list $list target/released-api/public-items.txt
+//! ```
 #![cfg(test)]
 
 mod items;
@@ -27,23 +32,16 @@ fn the_released_interface_of_core_is_still_there() {
     fs::write(folder.join("public-items.txt"), lines).expect("the target can be written");
 
     let kept: BTreeSet<String> = now.iter().map(|item| with_former_names(item)).collect();
-    let releases = fs::read_dir(root().join("tests/data/released")).expect("there is data of releases");
-    for release in releases {
-        let list = release.expect("an entry").path().join("public-items.txt");
-        let released =
-            fs::read_to_string(&list).unwrap_or_else(|error| panic!("{}: {error}", list.display()));
-        let missing: Vec<&str> = released
-            .lines()
-            .filter(|item| !now.contains(*item) && !(kept.contains(*item) && is_reachable(item, &now)))
-            .collect();
-        assert!(
-            missing.is_empty(),
-            "these items of {} were removed, renamed or changed, so programs that use them no longer compile:\n  {}\n\
-             Bring them back; for a renamed type, a deprecated alias and a line in RENAMED are enough.",
-            list.display(),
-            missing.join("\n  ")
-        );
-    }
+    let missing: Vec<&str> = include_str!("../released-items.txt")
+        .lines()
+        .filter(|item| !now.contains(*item) && !(kept.contains(*item) && is_reachable(item, &now)))
+        .collect();
+    assert!(
+        missing.is_empty(),
+        "these released items were removed, renamed or changed, so programs that use them no longer compile:\n  {}\n\
+         Bring them back; for a renamed type, a deprecated alias and a line in RENAMED are enough.",
+        missing.join("\n  ")
+    );
 }
 
 /// Returns an item as a release before the renaming lists it. rustdoc lists no fields or methods under an alias.
