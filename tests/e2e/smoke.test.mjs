@@ -13,11 +13,13 @@ pageTest("The page starts under a path that is not the root", async ({ page, url
   assert.match(await page.title(), /Mini-Raft/);
 });
 
-pageTest("After a crash, the page shows the message for a bug report", { allow: [/panicked/, /unreachable/] }, async ({ page }) => {
+pageTest("After a crash, the page shows the first panic for a bug report", { allow: [/panicked/, /unreachable/] }, async ({ page }) => {
   await page.evaluate(() => {
     // When the program panics, it writes this to the console, and the browser dispatches this event.
-    console.error("panicked at core/sim/src/run.rs:7:9:\nno such node\n\nStack:\n\nError");
-    dispatchEvent(new ErrorEvent("error", { error: new WebAssembly.RuntimeError("unreachable") }));
+    for (const panic of ["core/sim/src/run.rs:7:9:\nno such node", "web/src/frame_loop.rs:1:1:\nalready borrowed"]) {
+      console.error(`panicked at ${panic}\n\nStack:\n\nError`);
+      dispatchEvent(new ErrorEvent("error", { error: new WebAssembly.RuntimeError("unreachable") }));
+    }
   });
   const said = await page.locator("#start").textContent();
   // The Pages workflow tests a page that has the link.

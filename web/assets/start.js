@@ -313,7 +313,7 @@
           : phrase("The file may be damaged: get it again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari."),
       ];
       giveUp(error);
-    } else if (started && error instanceof WebAssembly.RuntimeError) {
+    } else if (started && !problem && error instanceof WebAssembly.RuntimeError) {
       problem = [
         phrase("The page has stopped."),
         phrase("This is a bug, and not your fault. Reload the page to continue. If you report it, add this: {reason}"),
@@ -323,10 +323,11 @@
     showProblem();
   }
 
-  // When the program panics, it writes the reason to the console, followed by a stack trace.
+  // When the program panics, it writes the reason to the console, followed by a stack trace. Later panics are only
+  // results of the first, so that one stays.
   var write = console.error;
   console.error = function () {
-    complaint = Array.prototype.join.call(arguments, " ").split("\n\nStack:")[0];
+    if (!/^panicked/.test(complaint)) complaint = Array.prototype.join.call(arguments, " ").split("\n\nStack:")[0];
     write.apply(console, arguments);
   };
 
