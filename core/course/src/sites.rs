@@ -1,7 +1,9 @@
 //! Sites: names for groups of servers that stand in one place. They are not part of a scenario or its run.
 
 use mini_raft_protocol::NodeId;
-use mini_raft_sim::scenario_reader::{Field, Object};
+use mini_raft_sim::scenario::Mistakes;
+use mini_raft_sim::scenario_reader::{self, Field, Object};
+use serde_json::{Value, json};
 
 /// The most `sites` of a run.
 const SITES: usize = 4;
@@ -15,6 +17,28 @@ pub struct Site {
     pub name: String,
     /// The servers that stand there.
     pub servers: Vec<NodeId>,
+}
+
+/// Writes sites as the field `sites` has them.
+pub fn to_json(sites: &[Site]) -> Value {
+    let mut list = Vec::new();
+    for site in sites {
+        let servers: Vec<String> = site.servers.iter().map(NodeId::to_string).collect();
+        list.push(json!({ "name": site.name, "servers": servers }));
+    }
+    Value::Array(list)
+}
+
+/// Reads the value of a field `sites`, for a scenario with this number of nodes.
+///
+/// # Errors
+/// Returns the mistakes if it is not a list of sites, or if a node is not in exactly one of them.
+pub fn from_json(sites: &Value, nodes: u32) -> Result<Vec<Site>, Mistakes> {
+    let file = json!({ "version": 1, "nodes": nodes, "sites": sites });
+    scenario_reader::file(&file, 1, |object| {
+        let nodes = object.required("nodes").value.as_u64()?;
+        Some(read(object, nodes as u32))
+    })
 }
 
 /// Reads the optional field `sites` of an object whose scenario has this number of nodes.

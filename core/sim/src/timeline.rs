@@ -8,15 +8,15 @@
 //! commands that a person gives together.
 
 mod branches;
+mod rewrite;
 #[cfg(test)]
 mod tests;
 
-use std::ops::Range;
 use std::sync::Arc;
 
 pub use self::branches::{Branch, BranchId, Branches, Origin, Parting, Place, parting};
 
-use crate::checked_run::{Deed, Run};
+use crate::checked_run::Run;
 use crate::cluster::{Command, Event, Record, Setup};
 use crate::scenario::Check;
 use mini_raft_protocol::time::Micros;
@@ -253,52 +253,6 @@ impl Timeline {
         }
     }
 
-    /// Goes to just before a step of the journal. Everything before its time has happened, and of the steps with the
-    /// same time those before `position`.
-    fn seek_before(&mut self, position: usize, at: Micros, events: &mut Vec<Event>) {
-        let nearest = self.last_checkpoint(|run| run.done() <= position && run.now() < at);
-        self.present = Run::clone(nearest).with_steps_of(&self.present);
-        while self.present.done() < position || self.present.next_at().is_some_and(|next| next < at) {
-            self.step(events);
-        }
-        self.present.wait_until(at);
-        self.extend_end();
-    }
-
-    /// Goes to just after this deed.
-    fn seek_after(&mut self, deed: &Deed, events: &mut Vec<Event>) {
-        self.seek_before(deed.place, deed.at, events);
-        while self.present.done() < deed.place + deed.commands.len() {
-            self.step(events);
-        }
-    }
-
-    /// Carries out a deed again, at its old moment. Returns false if the run has changed so that this is impossible.
-    fn repeat(&mut self, deed: &Deed, events: &mut Vec<Event>) -> bool {
-        if self.journal().partition_point(|(at, _)| *at <= deed.at) < deed.place {
-            return false;
-        }
-        self.seek_before(deed.place, deed.at, events);
-        self.act(&deed.commands, events).is_ok()
-    }
-
-    /// Goes to just before this step of the journal, and removes the step and everything that a person did later.
-    fn leave_out(&mut self, position: usize, at: Micros, events: &mut Vec<Event>) {
-        self.seek_before(position, at, events);
-        self.present.leave_out(position);
-        self.give_up_future();
-    }
-
-    /// Removes the steps at these positions of the journal, which must be in the future. The present moment stays the
-    /// same.
-    #[doc(hidden)] // For the page only; not promised.
-    pub fn leave_out_later(&mut self, positions: Range<usize>) {
-        for position in positions.rev() {
-            self.present.leave_out(position);
-        }
-        self.give_up_future();
-    }
-
     /// Carries out a command now; see [`Run::command`]. The known future is discarded: of the events that the caller
     /// keeps, those with the number of the first new event and above are no longer valid.
     ///
@@ -330,12 +284,8 @@ impl Timeline {
 
     /// Discards the known future, including what a person did later. The scenario's steps stay.
     pub fn give_up_future(&mut self) {
-        let items = self.present.items();
-        self.old.retain(|run| run.items() <= items);
-        self.recent.retain(|run| run.items() <= items);
         self.present.forget_later_actions();
-        self.end = RunPosition::of(&self.present);
-        self.next_unreported = self.end.events;
+        self.forget_later_moments();
     }
 
     /// Adds the past events from number `first` on to `events`, although the caller has already got them. The next new

@@ -84,15 +84,18 @@ impl Outline {
         let at = Micros::from_millis(first.0.saturating_sub(1) / 1_000);
         // The journal also has steps of the scenario that have not happened yet.
         let end = timeline.end();
+        let mut earlier = Vec::new();
         let mut solution = Vec::new();
         for (due, command) in timeline.journal() {
             let is_by_hand = !has_step(original, *due, command);
-            if is_by_hand || (*due > at && *due <= end) {
-                solution.push(Step { at: *due, command: command.clone() });
+            let step = Step { at: *due, command: command.clone() };
+            if !is_by_hand && *due <= at {
+                earlier.push(step);
+            } else if is_by_hand || *due <= end {
+                solution.push(step);
             }
         }
         let last = solution.last()?.at;
-        let earlier = original.steps.iter().filter(|step| step.at <= at).cloned().collect();
         Some(Outline {
             start: starting_point(original, timeline, earlier, at),
             solution,

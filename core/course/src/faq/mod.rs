@@ -15,7 +15,7 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_sim::scenario::{self, KeyMoment, Scenario};
 use mini_raft_sim::scenario_reader;
 use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 pub use self::citation::Citation;
 pub use self::column::Column;
@@ -179,12 +179,8 @@ impl Entry {
     /// Returns the sites in which the servers of that run stand. Most runs have none.
     pub fn sites(&self) -> Vec<Site> {
         let Some(sites) = self.run.as_ref().and_then(|run| run.sites.as_ref()) else { return Vec::new() };
-        let file = json!({ "version": 1, "nodes": self.scenario().setup.nodes, "sites": sites });
-        scenario_reader::file(&file, 1, |object| {
-            let nodes = object.required("nodes").value.as_u64()?;
-            Some(sites::read(object, nodes as u32))
-        })
-        .unwrap_or_else(|mistakes| panic!("{}: {mistakes}", self.id))
+        sites::from_json(sites, self.scenario().setup.nodes)
+            .unwrap_or_else(|mistakes| panic!("{}: {mistakes}", self.id))
     }
 
     /// Returns the parts of the page that the answer needs, beyond those of Play.

@@ -39,12 +39,26 @@ pub struct Run {
     judges: Vec<Judge>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub(crate) enum StepOrigin {
     /// The scenario, at this position.
     Scenario(usize),
     /// A person. The number identifies the deed, from 1.
     Person(u64),
+}
+
+/// A step of the journal, with its origin.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct JournalStep {
+    pub(crate) at: Micros,
+    pub(crate) command: Command,
+    pub(crate) origin: StepOrigin,
+}
+
+impl JournalStep {
+    pub(crate) fn is_by_person(&self) -> bool {
+        matches!(self.origin, StepOrigin::Person(_))
+    }
 }
 
 /// One or more commands that a person gave together.
@@ -206,20 +220,7 @@ impl Run {
 
     /// The last deed of a person so far.
     pub fn last_deed(&self) -> Option<Deed> {
-        self.deed_before(self.done)
-    }
-
-    /// The deeds from this position of the journal on, including those that are still to come.
-    pub(crate) fn deeds_from(&self, place: usize) -> Vec<Deed> {
-        let backwards =
-            std::iter::successors(self.deed_before(self.steps.len()), |deed| self.deed_before(deed.place));
-        let mut deeds: Vec<Deed> = backwards.take_while(|deed| deed.place >= place).collect();
-        deeds.reverse();
-        deeds
-    }
-
-    fn deed_before(&self, place: usize) -> Option<Deed> {
-        let past = &self.origins[..place];
+        let past = &self.origins[..self.done];
         let last = past.iter().rposition(|origin| matches!(origin, StepOrigin::Person(_)))?;
         let position =
             past[..last].iter().rposition(|origin| *origin != past[last]).map_or(0, |before| before + 1);
@@ -302,28 +303,43 @@ impl Run {
         self
     }
 
-    /// The origin of each of [`Run::steps`].
-    pub(crate) fn origins(&self) -> &[StepOrigin] {
-        &self.origins
+    /// Returns [`Run::steps`] with their origins.
+    pub(crate) fn journal_steps(&self) -> Vec<JournalStep> {
+        let steps = self.steps.iter().cloned().zip(self.origins.iter().copied());
+        steps.map(|((at, command), origin)| JournalStep { at, command, origin }).collect()
     }
 
-    /// Creates a run at time 0 with the judges of this one, which must be at its start. The steps are in the order of
-    /// time.
-    pub(crate) fn restarted(
-        &self,
-        setup: Setup,
-        steps: Vec<((Micros, Command), StepOrigin)>,
-        events: &mut Vec<Event>,
-    ) -> Run {
-        let (steps, origins) = steps.into_iter().unzip();
-        Run { origins: Arc::new(origins), judges: self.judges.clone(), ..Run::new(setup, steps, events) }
+    /// Whether these are the run's steps.
+    pub(crate) fn has_steps(&self, steps: &[JournalStep]) -> bool {
+        let own =
+            self.steps.iter().zip(self.origins.iter()).map(|((at, command), origin)| (at, command, origin));
+        own.eq(steps.iter().map(|step| (&step.at, &step.command, &step.origin)))
     }
 
-    /// Removes a step that is still to come.
-    pub(crate) fn leave_out(&mut self, position: usize) {
-        assert!(position >= self.done, "the step is done");
-        Arc::make_mut(&mut self.steps).remove(position);
-        Arc::make_mut(&mut self.origins).remove(position);
+    /// Replaces all steps. They are in the order of time, and begin with those that are done.
+    pub(crate) fn set_steps(&mut self, steps: &[JournalStep]) {
+        self.steps = Arc::new(steps.iter().map(|step| (step.at, step.command.clone())).collect());
+        self.origins = Arc::new(steps.iter().map(|step| step.origin).collect());
+    }
+
+    /// Whether a step at this time would still be to come. The steps of a moment come before its event queue.
+    pub(crate) fn can_take_step_at(&self, at: Micros) -> bool {
+        self.now() <= at && self.last_item_at != Some(at)
+    }
+
+    /// The number of steps up to and including a person's last command, even if that is still to come.
+    pub(crate) fn end_of_deeds(&self) -> usize {
+        self.origins
+            .iter()
+            .rposition(|origin| matches!(origin, StepOrigin::Person(_)))
+            .map_or(0, |last| last + 1)
+    }
+
+    /// Creates a run at time 0 with the judges of this one, which must be at its start.
+    pub(crate) fn restarted(&self, setup: Setup, steps: &[JournalStep], events: &mut Vec<Event>) -> Run {
+        let mut run = Run { judges: self.judges.clone(), ..Run::new(setup, Vec::new(), events) };
+        run.set_steps(steps);
+        run
     }
 
     /// Returns a clone to be kept for long, in which the servers' logs share memory.

@@ -4,17 +4,22 @@
 //! journals differ, and share their checkpoints until there. So there is no tree to maintain, and any branch can be
 //! deleted.
 //!
-//! A *deed* is the commands that a person gives together. Undo and redo go deed by deed.
+//! A *deed* is the commands that a person gives together. An *action* is a deed, or the leaving out of steps. Undo and
+//! redo go action by action.
 
+mod history;
 mod saved;
 #[cfg(test)]
 mod tests;
+mod undo;
 
 use std::ops::Range;
 
 use mini_raft_protocol::time::Micros;
 
+use self::history::{Action, Change, History};
 use super::Timeline;
+use super::rewrite::{Moment, shared_start};
 use crate::checked_run::Deed;
 use crate::cluster::{Command, Event};
 
@@ -74,52 +79,55 @@ pub enum Place {
 /// [`Timeline::recall`].
 #[derive(Clone, Debug)]
 pub struct Branches {
-    present: Timeline,
-    current: Branch,
+    present: BranchState,
     /// The other branches, in the order in which they were left.
-    aside: Vec<(Branch, Timeline)>,
-    /// What can be redone, the next at the end: each undone deed, followed by the later deeds that went with it.
-    undone: Vec<Vec<Deed>>,
+    aside: Vec<BranchState>,
+    /// What can be redone, the next at the end. Each list has the changes of one Undo, as it has reversed them.
+    undone: Vec<Vec<Change>>,
     /// Whether undoing or redoing created the present branch.
     is_from_undo: bool,
-    /// The branch that began when a step was last left out.
-    left_out: Option<BranchId>,
     next_id: u32,
+}
+
+#[derive(Clone, Debug)]
+struct BranchState {
+    branch: Branch,
+    timeline: Timeline,
+    history: History,
 }
 
 impl Branches {
     /// Creates the first branch of a run.
     pub fn new(present: Timeline) -> Branches {
-        let current = Branch { id: BranchId(0), name: None, origin: Origin::Opened };
+        let branch = Branch { id: BranchId(0), name: None, origin: Origin::Opened };
+        let history = History::assumed(present.present().journal_steps());
         Branches {
-            present,
-            current,
+            present: BranchState { branch, timeline: present, history },
             aside: Vec::new(),
             undone: Vec::new(),
             is_from_undo: false,
-            left_out: None,
             next_id: 1,
         }
     }
 
     /// The run of the present branch.
     pub fn timeline(&self) -> &Timeline {
-        &self.present
+        &self.present.timeline
     }
 
     /// The run of the present branch, for moving in time. To carry out commands, call [`Branches::act`] instead.
     pub fn timeline_mut(&mut self) -> &mut Timeline {
-        &mut self.present
+        &mut self.present.timeline
     }
 
     /// The present branch.
     pub fn current(&self) -> &Branch {
-        &self.current
+        &self.present.branch
     }
 
     /// The other branches, in the order in which they were left, each at the moment where it was left.
     pub fn others(&self) -> impl Iterator<Item = (&Branch, &Timeline)> {
-        self.aside.iter().map(|(branch, timeline)| (branch, timeline))
+        self.aside.iter().map(|other| (&other.branch, &other.timeline))
     }
 
     /// The run of another branch; `None` if no other branch has this number.
@@ -133,12 +141,35 @@ impl Branches {
     /// # Errors
     /// Returns the reason if one of the commands is impossible. Then nothing changes.
     pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), String> {
-        if !self.present.is_at_end() {
-            return self.act_in(self.present.clone(), self.current.id, commands, events);
-        }
-        self.present.act(commands, events)?;
-        self.undone.clear();
+        let mut draft = self.draft();
+        draft.act(commands, events)?;
+        self.commit(draft);
         Ok(())
+    }
+
+    /// Returns a copy of the run without a person's later deeds, in which to prepare an action. The action may wait, and
+    /// change other steps. It ends with its deed, and takes effect with [`Branches::commit`].
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn draft(&self) -> Timeline {
+        let run = self.timeline().present();
+        let steps = self.present.history().without_deeds_from(run.done());
+        let mut draft = self.timeline().clone();
+        draft.rewrite(&steps, Moment::of(run), &mut Vec::new());
+        draft
+    }
+
+    /// Takes over all that was done in a draft, as one action. A draft without a deed changes nothing.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn commit(&mut self, draft: Timeline) {
+        let run = self.timeline().present();
+        let place = run.done();
+        let Some(deed) = draft.present().last_deed().filter(|deed| deed.place >= place) else { return };
+        let action =
+            Action { leaves_out: false, place, before: Moment::of(run), after: Moment::of(draft.present()) };
+        if !self.timeline().is_at_end() {
+            self.fork(Origin::Did { from: self.current().id, deed });
+        }
+        self.record(self.present.history(), action, draft);
     }
 
     /// Carries out commands at an earlier moment of a branch, even if the present has moved on. The deed begins a new
@@ -153,229 +184,155 @@ impl Branches {
         commands: &[Command],
         events: &mut Vec<Event>,
     ) -> Result<(), String> {
+        if commands.is_empty() {
+            return Ok(());
+        }
+        let mut before = Moment::of(past.present());
         past.act(commands, events)?;
+        let history =
+            self.aside.iter().find(|other| other.branch.id == branch).unwrap_or(&self.present).history();
+        // The branch may have changed since, so that it no longer has that moment. Undo must not skip its next step.
+        let place = before.steps().min(shared_start(&history.steps, &past.present().journal_steps()));
+        let at = history.steps.get(place).map_or(before.at(), |next| next.at.min(before.at()));
+        if place < before.steps() || at < before.at() {
+            before = Moment::after_steps(place, at);
+        }
         if let Some(deed) = past.present().last_deed() {
-            self.begin(past, Origin::Did { from: branch, deed });
+            self.fork(Origin::Did { from: branch, deed });
         }
-        self.undone.clear();
+        let action = Action { leaves_out: false, place, before, after: Moment::of(past.present()) };
+        self.record(history, action, past);
         Ok(())
-    }
-
-    /// Whether there is something to undo before the present moment.
-    pub fn can_undo(&self) -> bool {
-        self.present.present().last_deed().is_some() || self.branch_with_left_out_step().is_some()
-    }
-
-    /// Returns the branch from which this one differs by the step that was left out last. `None` if something was done
-    /// since.
-    fn branch_with_left_out_step(&self) -> Option<BranchId> {
-        let Origin::Undid { from, deed } = &self.current.origin else { return None };
-        let last = self.present.present().last_deed();
-        let is_last = last.is_none_or(|last| last.place < deed.place);
-        let can_return = self.left_out == Some(self.current.id) && is_last && self.other(*from).is_some();
-        can_return.then_some(*from)
-    }
-
-    /// Whether something was undone and nothing done since.
-    pub fn can_redo(&self) -> bool {
-        !self.undone.is_empty()
-    }
-
-    /// Undoes the last deed: goes to just before it, in a branch without it. The branch with the deed stays. If a step
-    /// was left out last, undoing restores it instead. Returns false if there is nothing to undo.
-    pub fn undo(&mut self, events: &mut Vec<Event>) -> bool {
-        if let Some(with_it) = self.branch_with_left_out_step() {
-            return self.switch(with_it, Place::Now, events);
-        }
-        let Some(deed) = self.present.present().last_deed() else { return false };
-        let undone = self.present.present().deeds_from(deed.place);
-        // Avoid piling up branches: return to one that lacks the deed, or reuse the present one if only undoing made
-        // it.
-        match self.ancestor_without(&deed) {
-            Some(id) => {
-                let is_disposable = self.is_disposable();
-                self.exchange(id, is_disposable);
-                self.present.seek_before(deed.place, deed.at, events);
-            }
-            None if self.is_disposable() => {
-                self.present.seek_before(deed.place, deed.at, events);
-                self.present.give_up_future();
-            }
-            None => {
-                let mut next = self.present.clone();
-                next.seek_before(deed.place, deed.at, events);
-                next.give_up_future();
-                self.begin(next, Origin::Undid { from: self.current.id, deed });
-                self.is_from_undo = true;
-            }
-        }
-        self.undone.push(undone);
-        true
-    }
-
-    /// Redoes the deed that was undone last, at its old moment, with the future that it had. Returns false if
-    /// there is nothing to redo.
-    pub fn redo(&mut self, events: &mut Vec<Event>) -> bool {
-        let is_disposable = self.is_disposable();
-        let deeds = self.undone.pop().unwrap_or_default();
-        let Some(deed) = deeds.first().cloned() else { return false };
-        let mut again = self.present.clone();
-        if !deeds.iter().all(|deed| again.repeat(deed, events)) {
-            self.undone.clear();
-            return false;
-        }
-        // The later deeds only restore the future. The present is just after the first.
-        if deeds.len() > 1 {
-            again.seek_after(&deed, events);
-        }
-        // If a branch with exactly these steps exists, go there instead of making a second one.
-        let known =
-            self.others().find(|(_, other)| other.journal() == again.journal()).map(|(branch, _)| branch.id);
-        match known {
-            Some(id) => {
-                self.exchange(id, is_disposable);
-                self.present.seek_after(&deed, events);
-            }
-            None if is_disposable => self.present = again,
-            None => {
-                self.begin(again, Origin::Did { from: self.current.id, deed });
-                self.is_from_undo = true;
-            }
-        }
-        true
     }
 
     /// Begins a branch without one step of the journal, whether the scenario or a person took it, and goes to just
     /// before that step. The new branch has no later deeds of a person. The branch with the step stays. Returns false
     /// if there is no such step.
     pub fn leave_out(&mut self, position: usize, events: &mut Vec<Event>) -> bool {
-        let Some((at, command)) = self.present.journal().get(position).cloned() else { return false };
-        let mut next = self.present.clone();
-        next.leave_out(position, at, events);
-        let deed = Deed { place: position, at, commands: vec![command] };
-        self.begin(next, Origin::Undid { from: self.current.id, deed });
-        self.left_out = Some(self.current.id);
+        let Some(&(at, _)) = self.timeline().journal().get(position) else { return false };
+        let after = Moment::after_steps(position, at);
+        let Some((history, deed)) = self.without(position..position + 1, after) else { return false };
+        self.fork(Origin::Undid { from: self.current().id, deed });
+        self.present.rewrite(history, after, events);
         self.undone.clear();
         true
     }
 
-    /// Begins a branch without some future steps of the journal, and stays at the present moment. The branch with the
-    /// steps stays. If the present branch has only just begun in this way, it loses these steps too, and no new branch
-    /// begins. Returns false if there are no such steps.
+    /// Begins a branch without some future steps of the journal, and without a person's deeds after them, and stays at
+    /// the present moment. The branch with the steps stays. If the present branch has only just begun in this way, it
+    /// loses these steps too, and no new branch begins. Returns false if there are no such steps.
     pub fn leave_out_later(&mut self, positions: Range<usize>) -> bool {
-        let done = self.present.present().done();
-        let Some(steps) = self.present.journal().get(positions.clone()) else { return false };
-        if positions.start < done || steps.is_empty() {
+        let now = Moment::of(self.timeline().present());
+        if positions.start < now.steps() || positions.is_empty() {
             return false;
         }
-        let left_out: Vec<Command> = steps.iter().map(|(_, command)| command.clone()).collect();
-        let is_continued = self.branch_with_left_out_step().is_some() && self.present.is_at_end();
-        if let Origin::Undid { deed, .. } = &mut self.current.origin
-            && is_continued
-        {
-            deed.commands.extend(left_out);
-            self.present.leave_out_later(positions);
-            return true;
+        let Some((history, deed)) = self.without(positions, now) else { return false };
+        let has_just_left_out =
+            self.present.history.changes.last().is_some_and(|last| last.action.leaves_out);
+        let is_continued = has_just_left_out && !self.is_from_undo && self.timeline().is_at_end();
+        match &mut self.present.branch.origin {
+            Origin::Undid { deed: earlier, .. } if is_continued => earlier.commands.extend(deed.commands),
+            _ => self.fork(Origin::Undid { from: self.current().id, deed }),
         }
-        let mut next = self.present.clone();
-        next.leave_out_later(positions);
-        // Later deeds in the new branch come after this position.
-        let deed = Deed { place: done, at: self.present.present().now(), commands: left_out };
-        self.begin(next, Origin::Undid { from: self.current.id, deed });
-        self.left_out = Some(self.current.id);
+        self.present.rewrite(history, now, &mut Vec::new());
         self.undone.clear();
         true
     }
 
     /// Goes to another branch. Returns false if no other branch has this number.
     pub fn switch(&mut self, id: BranchId, moment: Place, events: &mut Vec<Event>) -> bool {
-        let now = self.present.present().now();
-        let drops_present = false;
-        if !self.exchange(id, drops_present) {
+        let now = self.timeline().present().now();
+        if !self.exchange(id) {
             return false;
         }
         self.undone.clear();
-        let end = self.present.end();
-        self.present.seek(if moment == Place::Now { now.min(end) } else { end }, events);
+        let end = self.timeline().end();
+        self.timeline_mut().seek(if moment == Place::Now { now.min(end) } else { end }, events);
         true
     }
 
     /// Renames a branch; `None` removes its name. Returns false if no branch has this number.
     pub fn rename(&mut self, id: BranchId, name: Option<String>) -> bool {
-        let mut all = self.aside.iter_mut().map(|(branch, _)| branch).chain([&mut self.current]);
-        let Some(branch) = all.find(|branch| branch.id == id) else { return false };
-        branch.name = name;
+        let mut all = self.aside.iter_mut().chain([&mut self.present]);
+        let Some(found) = all.find(|state| state.branch.id == id) else { return false };
+        found.branch.name = name;
         true
     }
 
     /// Deletes a branch. Returns false if no other branch has this number; the present branch cannot be deleted.
     pub fn delete(&mut self, id: BranchId) -> bool {
         let count = self.aside.len();
-        self.aside.retain(|(branch, _)| branch.id != id);
+        self.aside.retain(|other| other.branch.id != id);
         self.aside.len() < count
     }
 
-    /// Whether the present branch is only an intermediate stage of undoing: nothing new was done in it, and it has no
-    /// name.
-    fn is_disposable(&self) -> bool {
-        self.is_from_undo && !self.undone.is_empty() && self.current.name.is_none()
+    /// Makes the run after a deed that of the present branch. `history` is the one from before the deed.
+    fn record(&mut self, mut history: History, action: Action, timeline: Timeline) {
+        history.record(action, timeline.present().journal_steps());
+        self.present.history = history;
+        self.present.timeline = timeline;
+        self.undone.clear();
     }
 
-    /// Searches the branches from which this one descends for the run as it was before the deed. Only the branch in
-    /// whose past the deed was done may have later deeds: those of any other branch were undone or replaced.
-    fn ancestor_without(&self, deed: &Deed) -> Option<BranchId> {
-        if self.left_out == Some(self.current.id) {
-            // The other branch has steps that are left out here.
-            return None;
-        }
-        let mut origin = &self.current.origin;
-        let before = &self.present.journal()[..deed.place];
-        let with = &self.present.journal()[..deed.place + deed.commands.len()];
-        // The loop ends: a branch never descends from itself or from a later one.
-        while let Origin::Did { from, .. } | Origin::Undid { from, .. } = origin {
-            let (branch, timeline) = self.others().find(|(branch, _)| branch.id == *from)?;
-            let journal = timeline.journal();
-            let lacks_it = journal.starts_with(before) && !journal.starts_with(with);
-            let was_done_there = matches!(origin, Origin::Did { deed: first, .. } if first == deed);
-            if lacks_it
-                && timeline.end() >= deed.at
-                && (was_done_there || timeline.present().deeds_from(deed.place).is_empty())
-            {
-                return Some(*from);
-            }
-            origin = &branch.origin;
-        }
-        None
+    /// Returns the history after these steps are left out, and all commands that go with them. `None` if the journal
+    /// has no such steps.
+    fn without(&self, positions: Range<usize>, after: Moment) -> Option<(History, Deed)> {
+        let mut history = self.present.history();
+        let place = positions.start;
+        let left_out = history.steps.get(positions)?;
+        let mut steps = history.without_deeds_from(place);
+        steps.retain(|step| step.is_by_person() || left_out.iter().all(|gone| gone.origin != step.origin));
+        let before = Moment::of(self.timeline().present());
+        history.record(Action { leaves_out: true, place, before, after }, steps);
+        let deed = history.last_commands()?;
+        Some((history, deed))
     }
 
-    /// Makes a new branch the present one.
-    fn begin(&mut self, next: Timeline, origin: Origin) {
+    /// Makes a copy of the present branch the present one.
+    fn fork(&mut self, origin: Origin) {
         let branch = Branch { id: BranchId(self.next_id), name: None, origin };
         self.next_id += 1;
-        self.switch_to(next, branch);
+        self.switch_to(BranchState { branch, ..self.present.clone() });
         if self.aside.len() >= BRANCHES_MAX {
-            let unnamed = self.aside.iter().position(|(branch, _)| branch.name.is_none());
+            let unnamed = self.aside.iter().position(|other| other.branch.name.is_none());
             self.aside.remove(unnamed.unwrap_or(0));
         }
     }
 
-    /// Makes another branch the present one. The old one is dropped if `drops` is true, and otherwise stays. Returns
-    /// false if no other branch has this number.
-    fn exchange(&mut self, id: BranchId, drops: bool) -> bool {
-        let Some(position) = self.aside.iter().position(|(branch, _)| branch.id == id) else { return false };
-        let (branch, timeline) = self.aside.remove(position);
-        self.switch_to(timeline, branch);
-        if drops {
-            self.aside.pop();
-        }
+    /// Makes another branch the present one. Returns false if no other branch has this number.
+    fn exchange(&mut self, id: BranchId) -> bool {
+        let Some(position) = self.aside.iter().position(|other| other.branch.id == id) else { return false };
+        let next = self.aside.remove(position);
+        self.switch_to(next);
         true
     }
 
-    fn switch_to(&mut self, next: Timeline, branch: Branch) {
+    fn switch_to(&mut self, next: BranchState) {
         self.is_from_undo = false;
         let mut left = std::mem::replace(&mut self.present, next);
-        left.thin_while_inactive();
-        self.aside.push((std::mem::replace(&mut self.current, branch), left));
+        left.timeline.thin_while_inactive();
+        self.aside.push(left);
+    }
+}
+
+impl BranchState {
+    /// Whether the history leads to the journal. A caller can change that through [`Branches::timeline_mut`].
+    fn is_recorded(&self) -> bool {
+        self.timeline.present().has_steps(&self.history.steps)
+    }
+
+    /// Returns a history that leads to the journal.
+    fn history(&self) -> History {
+        if self.is_recorded() {
+            self.history.clone()
+        } else {
+            History::assumed(self.timeline.present().journal_steps())
+        }
+    }
+
+    fn rewrite(&mut self, history: History, moment: Moment, events: &mut Vec<Event>) {
+        self.timeline.rewrite(&history.steps, moment, events);
+        self.history = history;
     }
 }
 

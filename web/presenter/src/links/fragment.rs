@@ -9,6 +9,9 @@
 //! microseconds. `view` names the view, and `projector` adapts the page to a projector. Two parts are for an embedded
 //! page: `embed` has the visible panels, and `play` starts the playback at once. With `demo=90` or `app=90`, the
 //! scenario is Play's, and lacks the first 90 requests of its client, which the page knows.
+//!
+//! Two parts are written only if the run needs them: `done=2` stops after two items of the microsecond `t`, and `sites`
+//! has the packed list of the servers' sites.
 
 use mini_raft_core::scenario::limits;
 use mini_raft_core::text::steers;
@@ -44,6 +47,10 @@ pub struct Fragment<'f> {
     pub messages: Option<&'f str>,
     /// The moment at which the run opens.
     pub moment: Option<Micros>,
+    /// How many items of that microsecond have happened. `None` for all.
+    pub items: Option<u64>,
+    /// The packed sites of the scenario's servers.
+    pub sites: Option<&'f str>,
     /// The visible panels. `None` for all.
     pub panels: Option<Vec<&'f str>>,
     /// Whether playback starts at once.
@@ -178,6 +185,8 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
                 let error = || format!("t: expected whole microseconds, at most {}", limits::SPAN.0);
                 fragment.moment = Some(Micros(moment.ok_or_else(error)?));
             }
+            "done" => fragment.items = Some(value.parse().map_err(|_| "done: expected a number, as in 2")?),
+            "sites" => fragment.sites = Some(value),
             "lesson" | "questions" => {
                 let link = if name == "lesson" { parse_lesson(value) } else { parse_question(value) };
                 fragment.lesson =
@@ -202,7 +211,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "play" => fragment.plays = true,
             "projector" => fragment.projector = true,
             _ => {
-                let known = "s, demo, app, t, lesson, questions, practice, decide, faq, own, step, break, logs, messages, view, embed, play, projector and lang";
+                let known = "s, demo, app, t, done, sites, lesson, questions, practice, decide, faq, own, step, break, logs, messages, view, embed, play, projector and lang";
                 return Err(format!("it has a part that this page does not know (it knows {known})"));
             }
         }
@@ -215,6 +224,12 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
 fn check_combination(fragment: &Fragment<'_>) -> Result<(), String> {
     if fragment.step > 0 && fragment.own.is_none() {
         return Err("step: only for own; a step of the course is written as in lesson=3.2".to_owned());
+    }
+    if fragment.items.is_some() && fragment.moment.is_none() {
+        return Err("done: only together with t".to_owned());
+    }
+    if fragment.sites.is_some() && fragment.scenario.is_none() {
+        return Err("sites: only together with s".to_owned());
     }
     // An encoded scenario begins with its version and a dot, as in `1.…`. A name in the library has no dot.
     if let Some((name, _)) = fragment.scripted_requests.map(ScriptedRequests::part)
@@ -299,6 +314,8 @@ mod tests {
             logs: None,
             messages: None,
             moment: Some(Micros(2_500_000)),
+            items: None,
+            sites: None,
             panels: Some(vec!["stage", "logs"]),
             plays: true,
             projector: true,
@@ -395,6 +412,9 @@ mod tests {
             ("#s=1.a&t=x", "t: expected whole microseconds, at most 3600000000"),
             ("#s=1.a&t=-1", "t: expected"),
             ("#s=1.a&t=3600000001", "t: expected"),
+            ("#s=1.a&t=5&done=x", "done: expected a number"),
+            ("#s=1.a&done=2", "done: only together with t"),
+            ("#faq=odd&sites=1.a", "sites: only together with s"),
             ("#lesson=3&step=2", "step: only for own"),
             ("#s=1.a&app=x", "app: expected a number"),
             ("#s=default&app=3", "app: only for"),

@@ -120,7 +120,7 @@ impl Msg {
         match self {
             Msg::Playback(msg) => matches!(msg, PlaybackMsg::StepKeyMoment(_)),
             Msg::Branch(msg) => *msg == BranchMsg::Undo,
-            Msg::ByHand(msg) => *msg == ByHandMsg::Begin,
+            Msg::ByHand(msg) => matches!(msg, ByHandMsg::Begin | ByHandMsg::SwitchRule(_)),
             Msg::Share(msg) => matches!(msg, ShareMsg::RunScript(_)),
             Msg::Live(msg) => matches!(msg, LiveMsg::Connect { .. }),
             Msg::Library(_)

@@ -1,6 +1,7 @@
 //! What the page needs to continue after a reload or Back: the run with all its branches, its lesson, and its view.
 
 use mini_raft_core::scenario::{Scenario, library};
+use mini_raft_course::sites;
 use serde::{Deserialize, Serialize};
 
 use super::course::LessonBookmark;
@@ -39,6 +40,8 @@ pub struct RunBookmark {
     view: Option<PageView>,
     /// `None` in the bookmark of an earlier version.
     breakpoints: Option<Vec<StoredBreakpoint>>,
+    /// The sites of the servers as JSON, if they have any.
+    sites: Option<String>,
 }
 
 /// A break-point, with the name of its condition.
@@ -88,6 +91,7 @@ impl Bookmark {
             speed: session.player.playback.speed(),
             view: Some(session.chosen_view),
             breakpoints: Some(session.player.breakpoints.list.iter().map(StoredBreakpoint::of).collect()),
+            sites: (!run.sites.is_empty()).then(|| sites::to_json(&run.sites).to_string()),
         }))
     }
 
@@ -128,6 +132,10 @@ impl RunBookmark {
         let scenario = Scenario::from_json(&self.scenario).ok()?;
         self.open(&scenario, session)?;
         session.chosen_view = self.view.unwrap_or(PageView::Laboratory);
+        if let Some(text) = &self.sites {
+            let list = serde_json::from_str(text).ok()?;
+            session.player.set_sites(sites::from_json(&list, scenario.setup.nodes).ok()?);
+        }
         // A task may have begun with timers that differ from its lesson's.
         session.player.restore_run(scenario, self.seed, &self.branches)?;
         session.propagate();

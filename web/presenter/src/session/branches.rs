@@ -2,7 +2,8 @@
 
 use std::ops::Range;
 
-use mini_raft_core::timeline::{BranchId, Place};
+use mini_raft_core::sim::{Command, Event};
+use mini_raft_core::timeline::{Branch, BranchId, Branches, Origin, Place};
 
 use super::player::{NoticeView, Player, Tone};
 use crate::msg::{BranchMsg, Comparison, PlaybackMsg};
@@ -21,19 +22,11 @@ pub(super) struct Branching {
     warned_of_later_steps: Option<BranchId>,
 }
 
-/// What has happened to the user's last commands.
-#[derive(Clone, Copy)]
-pub(super) enum Edit {
-    Undone,
-    Redone,
-}
-
 impl Branching {
-    /// Handles a message. Returns whether it has undone or redone commands of this run.
-    pub(super) fn update(&mut self, msg: BranchMsg, player: &mut Player) -> Option<Edit> {
+    pub(super) fn update(&mut self, msg: BranchMsg, player: &mut Player) {
         match msg {
-            BranchMsg::Undo => return undo(player),
-            BranchMsg::Redo => return redo(player),
+            BranchMsg::Undo => undo(player),
+            BranchMsg::Redo => redo(player),
             BranchMsg::Switch(id) => switch(BranchId(id), player),
             BranchMsg::Rename { branch, name } => {
                 let name: String = name.trim().chars().take(NAME_LETTERS_MAX).collect();
@@ -45,7 +38,6 @@ impl Branching {
             BranchMsg::LeaveOutRest => leave_out_rest(player),
             BranchMsg::Compare(comparison) => self.comparison = comparison,
         }
-        None
     }
 
     /// Returns a notice if the user's commands have begun a branch in a paused run. Once in each branch, the notice also
@@ -73,79 +65,94 @@ impl Branching {
     }
 }
 
-/// Undoes the last commands, and moves to just before them.
-///
-/// Without such commands, it returns to the previous run or shows a refusal. The result is then `None`.
-fn undo(player: &mut Player) -> Option<Edit> {
+/// Undoes the last action, and moves to where the user took it.
+fn undo(player: &mut Player) {
     player.notices.clear_refusal();
-    player.set_playing(false);
-    if player.run.edit(|branches, events| branches.undo(events)) {
-        player.enter_other_past(player.run.now());
+    if player.undo_leaves_run() {
+        player.return_to_previous();
+    } else if change_past(player, Branches::undo) {
         player.announcer.say(strings::UNDONE.to_string());
         player.announce_moment();
-        return Some(Edit::Undone);
-    }
-    if player.previous_run_id().is_some() {
-        // The last thing that the user did was to start this run.
-        player.return_to_previous();
     } else {
         player.notices.refuse(strings::NOTHING_TO_UNDO.get());
     }
-    None
 }
 
-/// Executes the undone commands again. If there are none, it shows a refusal and returns `None`.
-fn redo(player: &mut Player) -> Option<Edit> {
+fn redo(player: &mut Player) {
     player.notices.clear_refusal();
-    player.set_playing(false);
-    if !player.run.edit(|branches, events| branches.redo(events)) {
+    if change_past(player, Branches::redo) {
+        player.announcer.say(strings::REDONE.to_string());
+        player.announce_moment();
+    } else {
         player.notices.refuse(strings::NOTHING_TO_REDO.get());
-        return None;
     }
-    player.enter_other_past(player.run.last_command_at());
-    player.announcer.say(strings::REDONE.to_string());
-    player.announce_moment();
-    Some(Edit::Redone)
 }
 
 /// Switches to another branch, at the present moment, or at the end of that branch if it is earlier.
 fn switch(id: BranchId, player: &mut Player) {
-    player.set_playing(false);
-    if player.run.edit(|branches, events| branches.switch(id, Place::Now, events)) {
-        player.notices.dismiss_pause_notice();
-        player.enter_other_past(player.run.now());
+    if change_past(player, |branches, events| branches.switch(id, Place::Now, events)) {
         player.announce_moment();
     }
 }
 
 /// Leaves out all future steps.
 fn leave_out_rest(player: &mut Player) {
-    let later = player.run.later_steps();
-    if player.run.edit(|branches, _| branches.leave_out_later(later)) {
-        player.enter_branch(player.run.now());
-        if !player.is_playing() {
-            show_left_out(player);
-        }
+    if leave_out_later(player.run.later_steps(), player) && !player.is_playing() {
+        show_left_out(&[], player);
     }
 }
 
 /// Leaves out the step at this position of the journal. If it is in the past, moves to just before it.
 fn leave_out(position: usize, player: &mut Player) {
     player.set_playing(false);
-    if player.run.later_steps().contains(&position) {
-        if player.run.edit(|branches, _| branches.leave_out_later(position..position + 1)) {
-            player.enter_branch(player.run.now());
-            show_left_out(player);
-        }
-    } else if player.run.edit(|branches, events| branches.leave_out(position, events)) {
-        player.enter_other_past(player.run.now());
-        show_left_out(player);
+    let before = player.run.branches().current().clone();
+    let is_left_out = if player.run.later_steps().contains(&position) {
+        leave_out_later(position..position + 1, player)
+    } else {
+        change_past(player, |branches, events| branches.leave_out(position, events))
+    };
+    if is_left_out {
+        // The branch lists what it lacked already, then this step, and then the user's later commands.
+        let after = player.run.branches().current().clone();
+        let earlier = if after.id == before.id { lacking(&before).len() } else { 0 };
+        show_left_out(lacking(&after).get(earlier + 1..).unwrap_or_default(), player);
     }
 }
 
-/// Shows that a branch has begun without some steps, and names them.
-fn show_left_out(player: &mut Player) {
+fn leave_out_later(positions: Range<usize>, player: &mut Player) -> bool {
+    let is_left_out = player.run.edit(|branches, _| branches.leave_out_later(positions));
+    if is_left_out {
+        player.enter_branch(player.run.now());
+    }
+    is_left_out
+}
+
+/// Pauses, and tries a change that may lead to another past. Returns whether it was made.
+fn change_past(player: &mut Player, change: impl FnOnce(&mut Branches, &mut Vec<Event>) -> bool) -> bool {
+    player.set_playing(false);
+    let left = player.run.timeline().clone();
+    let is_changed = player.run.edit(change);
+    if is_changed {
+        // The notice was about the run that the user leaves.
+        player.notices.dismiss_pause_notice();
+        player.enter_other_past(&left);
+    }
+    is_changed
+}
+
+/// Returns the commands without which a branch has begun.
+fn lacking(branch: &Branch) -> &[Command] {
+    match &branch.origin {
+        Origin::Undid { deed, .. } => &deed.commands,
+        Origin::Opened | Origin::Did { .. } => &[],
+    }
+}
+
+/// Shows that a branch has begun without some steps, and names them. The user has not asked for `also_gone` to go.
+fn show_left_out(also_gone: &[Command], player: &mut Player) {
     // Translators: {branch} is a name such as "without: node-1 crashes".
     let title = tr!("The run {branch}. Press play.", branch = strings::name(player.run.branches().current()));
-    player.notices.show_until_play(NoticeView::new(Tone::Plain, title, vec![strings::BEGUN.to_string()]));
+    let mut lines = vec![strings::BEGUN.to_string()];
+    lines.extend(also_gone.iter().map(strings::also_left_out));
+    player.notices.show_until_play(NoticeView::new(Tone::Plain, title, lines));
 }

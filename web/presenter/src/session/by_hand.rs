@@ -81,7 +81,7 @@ impl PageSession {
         let scenario = scenario.expect("equal logs can exist");
         let run = self.run();
         // The player keeps a changed run, and a link above the logs leads to Play's own scenario.
-        let has_way_back = run.was_changed() || self.shows_play_scenario() || run.scenario == scenario;
+        let has_way_back = run.was_changed() || self.shows_first_example() || run.scenario == scenario;
         let way_back = (!has_way_back && !run.is_recording()).then(|| self.msgs_to_reopen());
         self.open_scenario(scenario);
         if let Some(msgs) = way_back {

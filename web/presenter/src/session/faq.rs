@@ -118,7 +118,10 @@ impl PageSession {
         let begins_story = link.plays || link.panels.is_none() || self.embedding == Embedding::AnswerPage;
         let default_moment = if begins_story { from } else { key_moment };
         let moment = Some(link.moment.unwrap_or(default_moment));
-        go_to_linked_moment(&Fragment { moment, plays: link.plays, ..Fragment::default() }, player);
+        go_to_linked_moment(
+            &Fragment { moment, items: link.items, plays: link.plays, ..Fragment::default() },
+            player,
+        );
         self.propagate();
         self.story.has_default_start = link.moment.is_none();
         Ok(())

@@ -36,7 +36,7 @@ impl PageSession {
             let end = run.moves().iter().map(|steps| steps[0].0).rfind(|start| *start <= at).unwrap_or(at);
             new.steps.retain(|step| step.at < end);
         }
-        self.player.load(new, None);
+        self.player.restart_as(new);
         self.go_to_move(begun);
         let words = by_hand::rule_switched(rule, is_back, self.run().moves().len() < count);
         self.player.notices.show_until_play(NoticeView::short(Tone::Plain, words));

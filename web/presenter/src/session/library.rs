@@ -39,8 +39,8 @@ impl Library {
             LibraryMsg::Restart { seed } => player.restart(seed),
             LibraryMsg::Load(position) => self.load(position, player),
             LibraryMsg::LoadPlayScenario
-                if !play_scenario::is(&player.run.scenario)
-                    && player.previous_scenario().is_some_and(play_scenario::is) =>
+                if !play_scenario::is_first_example(&player.run.scenario)
+                    && player.previous_scenario().is_some_and(play_scenario::is_first_example) =>
             {
                 player.return_to_previous();
             }

@@ -288,9 +288,7 @@ impl PageSession {
                 self.change_cluster(&msg);
                 self.deselect_message_in_play();
             }
-            Msg::Branch(msg) => {
-                play_scenario::keep_client_in_step(player, |player| self.branching.update(msg, player))
-            }
+            Msg::Branch(msg) => self.branching.update(msg, player),
             Msg::ByHand(msg) => self.update_by_hand(msg),
             Msg::Library(msg) => self.library.update(msg, player),
             Msg::View(msg) => self.view_options.update(msg),
@@ -375,6 +373,7 @@ impl PageSession {
         if changes.new_run {
             self.view_options.on_new_run(&self.player.run);
             self.live.on_new_run(&self.player.run);
+            self.odds.on_new_run(&mut self.outbox);
             self.loader = RecordingLoader::default();
             self.log_loader = LogLoader::default();
             self.branching = Branching::default();

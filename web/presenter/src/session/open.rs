@@ -2,6 +2,7 @@
 
 use mini_raft_core::scenario::link::{LinkFault, from_link, text_from_link};
 use mini_raft_core::scenario::{self, Scenario};
+use mini_raft_course::sites::{self, Site};
 use mini_raft_course::typed_logs::TypedLogs;
 
 use super::{NoticeView, PageSession, Player, RecordingLoader, Tone, play_scenario};
@@ -152,6 +153,9 @@ impl PageSession {
             Some(position) => self.library.load(position, player),
             None => player.load(scenario_of_link(linked, parsed.scripted_requests)?, None),
         }
+        if let Some(packed) = parsed.sites {
+            player.set_sites(sites_of_link(packed, player.run.scenario.setup.nodes)?);
+        }
         go_to_linked_moment(&parsed, player);
         Ok(())
     }
@@ -160,8 +164,8 @@ impl PageSession {
     fn seek_in_counterexample(&mut self, link: &Fragment<'_>) {
         let player = &mut self.player;
         if let Some(moment) = link.moment
-            && moment != player.run.now()
-            && !player.simulate_to(moment)
+            && (moment != player.run.now() || link.items.is_some())
+            && !player.simulate_to_link(moment, link.items)
         {
             player.notices.show(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR.get()));
         }
@@ -201,10 +205,17 @@ fn scenario_of_link(link: &str, scripted_requests: Option<ScriptedRequests>) -> 
         .ok_or_else(|| format!("{name}: the run has fewer requests").into())
 }
 
+fn sites_of_link(packed: &str, nodes: u32) -> Result<Vec<Site>, LinkError> {
+    let text = text_from_link(packed).map_err(|error| format!("sites: {error}"))?;
+    let list = serde_json::from_str(&text).map_err(|error| format!("sites: {error}"))?;
+    sites::from_json(&list, nodes)
+        .map_err(|found| LinkError { cause: "its sites are wrong".to_owned(), details: mistakes(&found) })
+}
+
 /// Moves a scenario that a link has just opened to the link's moment.
 pub(super) fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
     player.set_playing(false);
-    let reached = link.moment.is_none_or(|moment| player.simulate_to(moment));
+    let reached = link.moment.is_none_or(|moment| player.simulate_to_link(moment, link.items));
     player.set_playing(link.plays);
     if player.run.is_by_hand() {
         // The list of moves shows where the run stands.

@@ -62,6 +62,11 @@ impl PageSession {
         self.course.lesson_of(self.run()).is_some()
     }
 
+    /// Whether the run belongs to a lesson, even if another view than Learn shows it.
+    pub fn has_run_of_lesson(&self) -> bool {
+        self.shows_lesson() || self.course.left_lesson_of(self.run()).is_some()
+    }
+
     /// Whether the student has not answered the question of the lesson yet, nor skipped it. Until then, the page explains
     /// nothing.
     pub fn has_open_question(&self) -> bool {

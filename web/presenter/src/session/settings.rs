@@ -1,11 +1,14 @@
 //! The form with the settings of a run, and the scenario that it produces.
 
-use mini_raft_core::scenario::{Mistakes, Scenario, limits};
+use mini_raft_core::scenario::{Mistakes, Scenario, Step, limits};
+use mini_raft_core::sim::{Command, Target};
+use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand;
 use mini_raft_course::typed_logs::TypedNames;
 
 use super::course::Course;
 use super::player::Player;
+use super::run::ActiveRun;
 use crate::text::settings::SETTINGS;
 use crate::{stored_english, text};
 
@@ -28,19 +31,56 @@ impl SettingsView {
         }
         let mut scenario = player.run.scenario.clone();
         scenario.setup.seed = player.run.seed;
-        let scenario = match with_settings(&scenario, typed) {
+        let mut scenario = match with_settings(&scenario, typed) {
             Ok(scenario) => scenario,
             Err(refused) => {
                 *self = refused;
                 return;
             }
         };
+        let mut breakpoints = player.breakpoints.list.clone();
+        breakpoints.retain(|point| point.node.is_none_or(|node| node < scenario.setup.nodes));
         if !course.begin_task_with(&scenario.setup, player) {
-            let speed = player.playback.speed();
-            player.load(scenario, None);
-            // For the user it is still the same scenario, so it keeps the speed.
-            player.playback.set_speed(speed);
+            keep_network(&player.run, &mut scenario);
+            player.restart_as(scenario);
         }
+        player.breakpoints.list = breakpoints;
+    }
+}
+
+/// Lets a scenario begin with the changes that the user has made to the network's settings in this run.
+fn keep_network(run: &ActiveRun, scenario: &mut Scenario) {
+    // A lecture needs its own network for its moves.
+    if run.began_by_hand {
+        return;
+    }
+    let nodes = scenario.setup.nodes;
+    let is_missing = |end: &Option<Target>| matches!(end, Some(Target::Node(id)) if id.0 >= nodes);
+    let mut kept: Vec<Step> = Vec::new();
+    for (at, command) in run.present().journal() {
+        let Command::Network { from, to, .. } = command else { continue };
+        let is_of_scenario = run.scenario.steps.iter().any(|step| step.at == *at && step.command == *command);
+        if !is_of_scenario && !is_missing(from) && !is_missing(to) {
+            kept.push(Step { at: Micros::ZERO, command: command.clone() });
+        }
+    }
+    if !kept.is_empty() {
+        scenario.steps.extend(kept);
+        scenario.steps.sort_by_cached_key(|step| step.at);
+        mark_as_changed(scenario, &run.scenario);
+    }
+}
+
+/// Removes from a scenario what holds only with the settings of the original.
+fn mark_as_changed(scenario: &mut Scenario, original: &Scenario) {
+    scenario.expect.clear();
+    // Without a rule, a run by hand stays one.
+    scenario.key_moments = by_hand::fixed_key_moments(scenario);
+    let about = format!("{}, with other settings than its own.", text::scenario(&original.name));
+    scenario.about = TypedNames::of(original).after(&about);
+    let name = stored_english::changed_name(&original.name);
+    if name.chars().count() <= limits::LABEL_CHARS {
+        scenario.name = name;
     }
 }
 
@@ -59,16 +99,7 @@ pub(super) fn with_settings(scenario: &Scenario, typed: Vec<String>) -> Result<S
             other.setup.without =
                 typed.iter().skip(SETTINGS.len()).filter_map(|name| name.parse().ok()).collect();
             if other.setup != scenario.setup {
-                // The expectations and key moments describe the run with the old settings.
-                other.expect.clear();
-                // Without a rule, a run by hand stays one.
-                other.key_moments = by_hand::fixed_key_moments(&other);
-                let about = format!("{}, with other settings than its own.", text::scenario(&other.name));
-                other.about = TypedNames::of(scenario).after(&about);
-                let name = stored_english::changed_name(&other.name);
-                if name.chars().count() <= limits::LABEL_CHARS {
-                    other.name = name;
-                }
+                mark_as_changed(&mut other, scenario);
             }
             Ok(other)
         }

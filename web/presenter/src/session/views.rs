@@ -42,9 +42,14 @@ impl PageSession {
         is_default.then(|| Micros::from_millis_f64(wall_ms * speed))
     }
 
-    /// Whether the run is the one with which Play opens.
+    /// Whether the run is the one with which Play opens, or was shared from it.
     pub fn shows_play_scenario(&self) -> bool {
         play_scenario::is(&self.run().scenario)
+    }
+
+    /// Whether *Start over* leads to the run with which Play opens. In a shared run, it repeats the sender's steps.
+    pub fn shows_first_example(&self) -> bool {
+        play_scenario::is_first_example(&self.run().scenario)
     }
 
     /// Whether playback is slow while something happens, and fast through mere waiting. That is so in Play until the user

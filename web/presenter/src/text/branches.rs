@@ -30,6 +30,12 @@ pub fn steps_follow(count: usize, (at, first): &(Micros, Command)) -> String {
     )
 }
 
+/// Names a command of the user that has gone with an earlier step.
+pub fn also_left_out(later: &Command) -> String {
+    // Translators: {step} is a clause such as "node-1 crashes".
+    tr!("Your later step is left out too: {step}.", step = command(later))
+}
+
 /// Label of the button that removes the scenario's later steps and keeps the run.
 // Translators: "them" are the later steps of the scenario.
 pub const GO_ON_ALONE: Phrase = phrase!("Go on without them");

@@ -6,21 +6,26 @@
 use mini_raft_protocol::time::Micros;
 use serde::{Deserialize, Serialize};
 
-use super::{Branch, BranchId, Branches, Origin};
-use crate::checked_run::{Deed, Run, StepOrigin};
+use super::history::{Action, Change, History};
+use super::{Branch, BranchId, BranchState, Branches, Origin};
+use crate::checked_run::{Deed, JournalStep, Run, StepOrigin};
 use crate::cluster::{Command, Event, Setup};
 use crate::json;
 use crate::scenario::read::Bounds;
 use crate::scenario::{Scenario, Step, fields, limits, read_step};
 use crate::timeline::Timeline;
+use crate::timeline::rewrite::Moment;
 
 #[derive(Serialize, Deserialize)]
 struct SavedBranches {
     current: SavedBranch,
     aside: Vec<SavedBranch>,
-    undone: Vec<Vec<SavedAction>>,
+    #[serde(default)]
+    undone_changes: Vec<Vec<SavedChange>>,
+    /// What version 0.1.5 saved instead: each undone deed, followed by the later deeds that went with it.
+    #[serde(default, skip_serializing)]
+    undone: Vec<Vec<SavedDeed>>,
     is_from_undo: bool,
-    left_out: Option<u32>,
     next_id: u32,
 }
 
@@ -29,21 +34,30 @@ struct SavedBranch {
     id: u32,
     name: Option<String>,
     origin: SavedOrigin,
-    /// The time in microseconds, the command and the origin of each step.
-    steps: Vec<(u64, SavedCommand, StepOrigin)>,
+    steps: SavedSteps,
+    /// `None` in a run that version 0.1.5 has saved.
+    changes: Option<Vec<SavedChange>>,
     present: SavedPosition,
     end: SavedPosition,
 }
 
+/// The time in microseconds, the command and the origin of each step.
+#[derive(Serialize, Deserialize)]
+struct SavedSteps(Vec<(u64, SavedCommand, StepOrigin)>);
+
+/// The fields of a [`Change`], in their order.
+#[derive(Serialize, Deserialize)]
+struct SavedChange(Action, usize, usize, SavedSteps);
+
 #[derive(Serialize, Deserialize)]
 enum SavedOrigin {
     Opened,
-    Did(u32, SavedAction),
-    Undid(u32, SavedAction),
+    Did(u32, SavedDeed),
+    Undid(u32, SavedDeed),
 }
 
 #[derive(Serialize, Deserialize)]
-struct SavedAction {
+struct SavedDeed {
     place: usize,
     at_us: u64,
     commands: Vec<SavedCommand>,
@@ -67,11 +81,11 @@ impl Branches {
     #[doc(hidden)] // For the page only; not promised.
     pub fn save(&self) -> String {
         json::text(&SavedBranches {
-            current: SavedBranch::of(&self.current, &self.present),
-            aside: self.others().map(|(branch, timeline)| SavedBranch::of(branch, timeline)).collect(),
-            undone: self.undone.iter().map(|deeds| deeds.iter().map(SavedAction::of).collect()).collect(),
+            current: SavedBranch::of(&self.present),
+            aside: self.aside.iter().map(SavedBranch::of).collect(),
+            undone_changes: self.undone.iter().map(|changes| save_changes(changes)).collect(),
+            undone: Vec::new(),
             is_from_undo: self.is_from_undo,
-            left_out: self.left_out.map(|id| id.0),
             next_id: self.next_id,
         })
     }
@@ -90,44 +104,90 @@ impl Branches {
         mut played: impl FnMut(BranchId, &Event),
     ) -> Option<Branches> {
         let saved: SavedBranches = serde_json::from_str(text).ok()?;
-        let start = &self.present.old[0];
-        let (current, present) = saved.current.play(start, setup, events_max, &mut played)?;
+        let start = &self.timeline().old[0];
+        let present = saved.current.play(start, setup, events_max, &mut played)?;
         let mut aside = Vec::new();
         for other in &saved.aside {
             let share = events_max / saved.aside.len() as u64;
-            let (branch, mut timeline) = other.play(start, setup, share, &mut played)?;
-            timeline.thin_while_inactive();
-            aside.push((branch, timeline));
+            let mut state = other.play(start, setup, share, &mut played)?;
+            state.timeline.thin_while_inactive();
+            aside.push(state);
         }
-        Some(Branches {
-            present,
-            current,
-            aside,
-            undone: saved
-                .undone
-                .iter()
-                .map(|deeds| deeds.iter().map(SavedAction::read).collect())
-                .collect::<Option<_>>()?,
-            is_from_undo: saved.is_from_undo,
-            left_out: saved.left_out.map(BranchId),
-            next_id: saved.next_id,
-        })
+        // That version could save deeds that it was unable to redo. Their run still opens.
+        let mut undone = changes_of_deeds(&saved.undone, present.history.clone()).unwrap_or_default();
+        for changes in &saved.undone_changes {
+            undone.push(read_changes(changes)?);
+        }
+        Some(Branches { present, aside, undone, is_from_undo: saved.is_from_undo, next_id: saved.next_id })
+    }
+}
+
+/// Turns the undone deeds of version 0.1.5 into changes: it adds them all to the journal, and undoes them again.
+fn changes_of_deeds(undone: &[Vec<SavedDeed>], mut history: History) -> Option<Vec<Vec<Change>>> {
+    for saved in undone.iter().rev().flatten() {
+        let Deed { place, at, commands } = saved.read()?;
+        let mut steps = history.without_deeds_from(place);
+        let earlier = steps.get(..place)?;
+        let number = earlier.iter().filter(|step| step.is_by_person()).count() as u64 + 1;
+        let before = Moment::after_steps(place, at);
+        let after = Moment::after_steps(place + commands.len(), at);
+        for command in commands.into_iter().rev() {
+            steps.insert(place, JournalStep { at, command, origin: StepOrigin::Person(number) });
+        }
+        if !steps.is_sorted_by_key(|step| step.at) {
+            return None;
+        }
+        history.record(Action { leaves_out: false, place, before, after }, steps);
+    }
+    undone.iter().map(|deeds| deeds.iter().map(|_| history.undo()).collect()).collect()
+}
+
+fn save_changes(changes: &[Change]) -> Vec<SavedChange> {
+    let save = |change: &Change| {
+        SavedChange(change.action, change.start, change.len, SavedSteps::of(&change.replaced))
+    };
+    changes.iter().map(save).collect()
+}
+
+fn read_changes(saved: &[SavedChange]) -> Option<Vec<Change>> {
+    let mut changes = Vec::new();
+    for SavedChange(action, start, len, replaced) in saved {
+        changes.push(Change { action: *action, start: *start, len: *len, replaced: replaced.read()? });
+    }
+    Some(changes)
+}
+
+impl SavedSteps {
+    fn of(steps: &[JournalStep]) -> SavedSteps {
+        SavedSteps(
+            steps.iter().map(|step| (step.at.0, SavedCommand::of(&step.command), step.origin)).collect(),
+        )
+    }
+
+    fn read(&self) -> Option<Vec<JournalStep>> {
+        let mut steps = Vec::new();
+        for (at, command, origin) in &self.0 {
+            steps.push(JournalStep { at: Micros(*at), command: command.read()?, origin: *origin });
+        }
+        steps.is_sorted_by_key(|step| step.at).then_some(steps)
     }
 }
 
 impl SavedBranch {
-    fn of(branch: &Branch, timeline: &Timeline) -> SavedBranch {
+    fn of(state: &BranchState) -> SavedBranch {
+        let BranchState { branch, timeline, .. } = state;
         let run = timeline.present();
-        let steps = run.steps().iter().zip(run.origins());
+        let history = state.history();
         SavedBranch {
             id: branch.id.0,
             name: branch.name.clone(),
             origin: match &branch.origin {
                 Origin::Opened => SavedOrigin::Opened,
-                Origin::Did { from, deed } => SavedOrigin::Did(from.0, SavedAction::of(deed)),
-                Origin::Undid { from, deed } => SavedOrigin::Undid(from.0, SavedAction::of(deed)),
+                Origin::Did { from, deed } => SavedOrigin::Did(from.0, SavedDeed::of(deed)),
+                Origin::Undid { from, deed } => SavedOrigin::Undid(from.0, SavedDeed::of(deed)),
             },
-            steps: steps.map(|((at, command), origin)| (at.0, SavedCommand::of(command), *origin)).collect(),
+            steps: SavedSteps::of(&history.steps),
+            changes: Some(save_changes(&history.changes)),
             present: SavedPosition { at_us: run.now().0, items: run.items() },
             end: SavedPosition { at_us: timeline.end.at.0, items: timeline.end.items },
         }
@@ -140,19 +200,20 @@ impl SavedBranch {
         setup: &Setup,
         events_max: u64,
         played: &mut impl FnMut(BranchId, &Event),
-    ) -> Option<(Branch, Timeline)> {
+    ) -> Option<BranchState> {
         let origin = match &self.origin {
             SavedOrigin::Opened => Origin::Opened,
             SavedOrigin::Did(from, deed) => Origin::Did { from: BranchId(*from), deed: deed.read()? },
             SavedOrigin::Undid(from, deed) => Origin::Undid { from: BranchId(*from), deed: deed.read()? },
         };
         let id = BranchId(self.id);
-        let mut steps = Vec::new();
-        for (at, command, origin) in &self.steps {
-            steps.push(((Micros(*at), command.read()?), *origin));
-        }
+        let steps = self.steps.read()?;
+        let history = match &self.changes {
+            Some(changes) => History { steps, changes: read_changes(changes)? },
+            None => History::assumed(steps),
+        };
         let mut events = Vec::new();
-        let mut timeline = Timeline::of_run(start.restarted(setup.clone(), steps, &mut events));
+        let mut timeline = Timeline::of_run(start.restarted(setup.clone(), &history.steps, &mut events));
         for event in &events {
             played(id, event);
         }
@@ -160,7 +221,7 @@ impl SavedBranch {
         let checkpoint = timeline.last_checkpoint(|run| run.items() <= self.present.items);
         timeline.present = Run::clone(checkpoint).with_steps_of(&timeline.present);
         self.present.reach(&mut timeline, events_max, |_| ());
-        Some((Branch { id, name: self.name.clone(), origin }, timeline))
+        Some(BranchState { branch: Branch { id, name: self.name.clone(), origin }, timeline, history })
     }
 }
 
@@ -185,9 +246,9 @@ impl SavedPosition {
     }
 }
 
-impl SavedAction {
-    fn of(deed: &Deed) -> SavedAction {
-        SavedAction {
+impl SavedDeed {
+    fn of(deed: &Deed) -> SavedDeed {
+        SavedDeed {
             place: deed.place,
             at_us: deed.at.0,
             commands: deed.commands.iter().map(SavedCommand::of).collect(),

@@ -99,7 +99,8 @@ fn undo_restores_a_step_that_was_left_out() {
     assert_eq!(branches.timeline().journal(), &steps[..steps.len() - 1]);
 }
 
-/// Future steps can be left out without moving in time. One branch leaves out all of them, and undoing restores them.
+/// Future steps can be left out without moving in time. One branch leaves out all of them, and each Undo
+/// restores what one call has left out.
 #[test]
 fn later_steps_are_left_out_without_going_there() {
     let mut events = Vec::new();
@@ -117,6 +118,8 @@ fn later_steps_are_left_out_without_going_there() {
     assert!(recalled(&mut branches) == replayed(&branches));
 
     assert!(branches.undo(&mut events), "what is undone first is what was done last");
+    assert_eq!(branches.timeline().journal(), [&journal[..3], &journal[4..]].concat());
+    assert!(branches.undo(&mut events));
     assert_eq!(branches.timeline().journal(), &journal[..]);
     assert!(branches.undo(&mut events));
     assert_eq!(branches.timeline().journal(), &steps[..]);
@@ -187,6 +190,22 @@ fn undo_reverts_the_latest_action() {
     assert!(branches.redo(&mut events));
     assert_eq!((branches.current().id, branches.others().count()), (BranchId(0), 0));
     assert!(recalled(&mut branches) == crashed);
+}
+
+/// A program may act on the timeline itself, of which the branches learn nothing.
+#[test]
+fn a_deed_that_was_not_recorded_can_be_undone() {
+    let (mut branches, mut events) = branches_at(1_000);
+    let untouched = branches.timeline().journal().to_vec();
+    branches.act(&[PAUSE], &mut events).expect("there is a leader");
+    assert!(branches.undo(&mut events));
+    branches.timeline_mut().act(&[SPREAD, CRASH], &mut events).expect("there is a leader");
+    let changed = branches.timeline().journal().to_vec();
+    assert!(!branches.redo(&mut events));
+    assert!(branches.undo(&mut events));
+    assert_eq!(branches.timeline().journal(), untouched);
+    assert!(branches.redo(&mut events) && !branches.can_redo());
+    assert_eq!(branches.timeline().journal(), changed);
 }
 
 /// New branches replace branches without names, the oldest first.

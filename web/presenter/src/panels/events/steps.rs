@@ -41,7 +41,7 @@ pub struct StepLine {
 pub fn steps(session: &PageSession) -> StepsView {
     let timeline = session.run().timeline();
     let journal = timeline.journal();
-    let past = journal.partition_point(|(at, _)| *at <= session.world().now());
+    let past = timeline.present().journal().len();
     let known = journal.partition_point(|(at, _)| *at <= timeline.end());
     // The present is in the middle of the list, unless it is near an end of the journal.
     let first = past.saturating_sub(LISTED_MAX / 2).min(journal.len().saturating_sub(LISTED_MAX));

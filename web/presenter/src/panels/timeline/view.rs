@@ -102,9 +102,7 @@ pub fn timeline(session: &PageSession) -> TimelineView {
         is_whole: (from_us, to_us) == (0, whole_us),
         branches: branch_views(branches),
         names: session.names(),
-        can_undo: branches.can_undo()
-            || session.player.previous_run_id().is_some()
-            || session.refused_move().is_some(),
+        can_undo: branches.can_undo() || session.player.undo_leaves_run() || session.refused_move().is_some(),
         can_redo: branches.can_redo(),
         gaps: session.live.gaps().iter().map(|(from, to)| (from.0, to.0)).collect(),
         ..timeline_of(session.run().timeline_summary(), (from_us, to_us), present.end())

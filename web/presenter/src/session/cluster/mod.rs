@@ -5,6 +5,9 @@ mod advice;
 mod commands;
 mod visitor_requests;
 
+use mini_raft_core::sim::{Command, Event};
+use mini_raft_core::timeline::Timeline;
+
 pub(super) use self::commands::commands;
 use self::commands::{beyond_limits, refused_change};
 use super::selection::message_beside;
@@ -51,63 +54,39 @@ impl PageSession {
         self.change_simulation(msg)
     }
 
-    /// Executes an action in a simulation that runs by itself. Some actions first move the run to a later moment, at
-    /// which they can have their effect.
+    /// Executes an action in a simulation that runs by itself. It is prepared in a draft of the run, so that a refused
+    /// action changes nothing, and Undo takes back all that an accepted one has changed.
     fn change_simulation(&mut self, msg: &ClusterMsg) -> Result<(), String> {
-        let is_free_run = self.screen().is_free_run();
-        // The visitor's requests must reach the log in order, so wait until this one cannot overtake an earlier one.
-        if is_free_run && matches!(msg, ClusterMsg::Request { .. }) {
-            visitor_requests::cancel_retries(&mut self.player.run);
-            if let Some(at) = visitor_requests::end_of_race(self.run()) {
-                self.player.play_to(at);
-            }
-        }
-
-        // Turn the action into commands. A split vote also needs the right moment, `at`.
-        let run = self.run();
-        let (at, mut commands) = if *msg == ClusterMsg::SplitVote {
-            match advice::split(run.present()) {
-                Ok((at, commands)) => (Some(at), commands),
+        let mut draft = self.run().branches().draft();
+        let mut events: Vec<Event> = Vec::new();
+        let (commands, advice) = if *msg == ClusterMsg::SplitVote {
+            match advice::split(draft.present()) {
+                Ok((at, commands)) => {
+                    draft.seek(at, &mut events);
+                    (commands, (at > self.run().now()).then(|| advice::of_wait(at)))
+                }
                 Err(why_not) => {
                     self.player.notices.show_until_play(why_not);
                     return Ok(());
                 }
             }
         } else {
-            (None, commands(msg, run.world()))
+            let commands = self.prepare_commands(msg, &mut draft, &mut events)?;
+            let advice = advice::if_no_election_starts(msg, &commands, draft.present());
+            (commands, advice)
         };
-        if is_free_run {
-            for command in &mut commands {
-                visitor_requests::assign_client(command, run.world())?;
-            }
+        // A cluster of one server has no link to cut.
+        if commands.is_empty() {
+            return Ok(());
         }
-        let refusal = refused_change(&commands, run.world())
-            .or_else(|| self.course.why_forbidden(run, &commands))
-            .or_else(|| play_scenario::why_forbidden(run, &commands));
-        if let Some(why) = refusal {
-            return Err(why.to_owned());
-        }
+        self.act_in_draft(&commands, &mut draft, &mut events)?;
 
-        // The action is allowed. Work out the advice before the commands change the run, and then execute them.
-        let wait_notice = at.filter(|at| *at > run.now()).map(advice::of_wait);
-        let advice = advice::if_no_election_starts(msg, &commands, run.present()).or(wait_notice);
-        let at = at.or_else(|| play_scenario::end_of_race(run, &commands));
         self.course.stop_demo();
-        if let Some(at) = at {
-            self.player.go_to(at);
-        }
         // The user's first action in the run of a common question lets that run go on, so that its effect is seen.
         let takes_over_faq = self.is_faq_untouched();
-        let began_branch = self.player.execute(&commands).map_err(|why| of_command(&why))?;
+        let began_branch = self.player.commit(draft, events);
         if takes_over_faq {
             self.take_over_faq();
-        }
-        if !self.shows_lesson() {
-            play_scenario::stop_client_if_needed(&mut self.player.run);
-        }
-        // In the laboratory, one can watch the retries of a request, as long as it holds up no other.
-        if is_free_run && self.view() == PageView::Play {
-            visitor_requests::cancel_retries(&mut self.player.run);
         }
         self.after_playing();
 
@@ -117,6 +96,61 @@ impl PageSession {
         let news = self.branching.notice_after_commands(began_branch, later, &self.player);
         if let Some(notice) = advice.into_iter().chain(news).reduce(NoticeView::and) {
             self.player.notices.show_until_play(notice);
+        }
+        Ok(())
+    }
+
+    /// Turns an action into commands. The visitor's requests must reach the log in order, so the draft first waits until
+    /// a new one cannot overtake an earlier one.
+    fn prepare_commands(
+        &self,
+        msg: &ClusterMsg,
+        draft: &mut Timeline,
+        events: &mut Vec<Event>,
+    ) -> Result<Vec<Command>, String> {
+        if !self.screen().is_free_run() || !matches!(msg, ClusterMsg::Request { .. }) {
+            return Ok(commands(msg, draft.present().world()));
+        }
+        visitor_requests::cancel_retries(draft);
+        if let Some(at) = visitor_requests::end_of_race(draft.present().world()) {
+            draft.seek(at, events);
+        }
+        let world = draft.present().world();
+        let mut commands = commands(msg, world);
+        for command in &mut commands {
+            visitor_requests::assign_client(command, world)?;
+        }
+        Ok(commands)
+    }
+
+    /// Carries out commands in the draft, with what they mean for its other steps, or returns why they are refused.
+    fn act_in_draft(
+        &self,
+        commands: &[Command],
+        draft: &mut Timeline,
+        events: &mut Vec<Event>,
+    ) -> Result<(), String> {
+        let refusal = refused_change(commands, draft.present().world())
+            .or_else(|| self.course.why_forbidden(self.run(), commands));
+        if let Some(why) = refusal {
+            return Err(why.to_owned());
+        }
+        let has_scripted_client = self.shows_play_scenario();
+        if has_scripted_client {
+            if let Some(why) = play_scenario::why_forbidden(draft, commands) {
+                return Err(why.to_owned());
+            }
+            if let Some(at) = play_scenario::end_of_race(draft.present().world(), commands) {
+                draft.seek(at, events);
+            }
+        }
+        draft.act(commands, events).map_err(|why| of_command(&why))?;
+        if has_scripted_client && !self.shows_lesson() {
+            play_scenario::stop_client(draft);
+        }
+        // In the laboratory, one can watch the retries of a request, as long as it holds up no other.
+        if self.screen().is_free_run() && self.view() == PageView::Play {
+            visitor_requests::cancel_retries(draft);
         }
         Ok(())
     }

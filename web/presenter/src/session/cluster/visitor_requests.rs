@@ -6,16 +6,16 @@
 
 use mini_raft_core::kv::ClientId;
 use mini_raft_core::raft::{NodeId, RoleName};
+use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Command, Endpoint, World};
 use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::{Branches, Timeline};
+use mini_raft_core::timeline::Timeline;
 use mini_raft_course::experiments::CLIENTS;
 use mini_raft_sim::servers::{reaches_majority, voting_node};
 
 use crate::analysis::election::can_elect;
 use crate::analysis::visitor::{idle_client, is_at_limit, sending_client};
 use crate::msg::is_you;
-use crate::session::ActiveRun;
 use crate::text::request::too_many_open;
 
 /// The least time between the arrivals of two requests. It leaves room to send a replacement a little earlier.
@@ -36,8 +36,7 @@ pub(super) fn assign_client(command: &mut Command, world: &World) -> Result<(), 
 
 /// Returns the moment from which a new request cannot overtake an earlier one in the network, if that is still to come.
 /// The run advances to that moment before the request is sent, by at most the spread of the latency.
-pub(super) fn end_of_race(run: &ActiveRun) -> Option<Micros> {
-    let world = run.world();
+pub(super) fn end_of_race(world: &World) -> Option<Micros> {
     if sending_client(world).is_some() || is_at_limit(world) {
         return None;
     }
@@ -46,38 +45,26 @@ pub(super) fn end_of_race(run: &ActiveRun) -> Option<Micros> {
         world.flights().filter(|flight| matches!(&flight.from, Endpoint::Client(id) if is_you(id)));
     // A user who delays a message by hand wants it to be overtaken.
     let last_arrival = requests.map(|flight| flight.arrives_at.min(flight.sent_at + most)).max()?;
-    let mut at = last_arrival - least + RACE_MARGIN;
-    // After a jump back in time, the new request must come before what the user did next in the old future.
-    if let Some((next_at, _)) = run.timeline().journal().get(run.later_steps().start)
-        && !run.timeline().is_at_end()
-    {
-        at = at.min(*next_at - Micros(1));
-    }
+    let at = last_arrival - least + RACE_MARGIN;
     (at > world.now()).then_some(at)
 }
 
 /// Cancels the retries of the requests that were under way when their leader lost its majority.
-pub(super) fn cancel_retries(run: &mut ActiveRun) {
-    // The replay would discard a known future.
-    if !run.timeline().is_at_end() {
-        return;
-    }
+///
+/// For example, the visitor sends a write, and then isolates the leader before it answers. Each retry would add another
+/// entry to that leader's log. The flag `once` is part of the request's command, so that step of the journal changes.
+/// The client has not repeated the request yet, so the past stays the same.
+pub(super) fn cancel_retries(draft: &mut Timeline) {
     for name in CLIENTS {
-        if let Some(timeline) = with_request_asked_once(run.timeline(), name) {
-            run.edit(|branches, _| *branches.timeline_mut() = timeline);
+        if let Some((position, request)) = request_asked_once(draft.present(), name) {
+            draft.amend(position, request);
         }
     }
 }
 
-/// Plays the latest actions again, with this client's open request sent only once. The client has not repeated it yet,
-/// so the past stays the same. `None` if the request needs no change.
-///
-/// For example, the visitor sends a write, and then isolates the leader before it answers. Each retry would add another
-/// entry to that leader's log. The flag `once` is part of the request's command, so both actions are undone, and done
-/// again with the flag set.
-fn with_request_asked_once(timeline: &Timeline, name: &str) -> Option<Timeline> {
-    let present = timeline.present();
-    let mut events = Vec::new();
+/// Returns the position of this client's open request in the journal, and that request without retries. `None` if it
+/// needs no change.
+fn request_asked_once(present: &Run, name: &str) -> Option<(usize, Command)> {
     let client = present.world().clients().find(|client| &*client.id().0 == name)?;
     let open = client
         .operation()
@@ -91,31 +78,12 @@ fn with_request_asked_once(timeline: &Timeline, name: &str) -> Option<Timeline> 
     }
     // The client's last requests in the journal still wait in its queue. The open one comes just before them.
     let own = present.journal().iter().enumerate().filter(|(_, (_, command))| is_request_of(command, name));
-    let (position, _) = own.rev().nth(client.queued())?;
-
-    // Undo the visitor's actions back to that request, change it, and do them all again.
-    let mut earlier = Branches::new(timeline.clone());
-    let mut actions = Vec::new();
-    while let Some(action) =
-        earlier.timeline().present().last_deed().filter(|action| action.place >= position)
-    {
-        earlier.undo(&mut events);
-        actions.push(action);
+    let (position, (_, request)) = own.rev().nth(client.queued())?;
+    let mut request = request.clone();
+    if let Command::Request { once, .. } = &mut request {
+        *once = true;
     }
-    // A request that came with a link is not one of the visitor's actions.
-    let request = actions.last_mut().filter(|action| action.place == position)?;
-    let [Command::Request { once, .. }] = &mut request.commands[..] else { return None };
-    *once = true;
-    let mut replay = earlier.timeline().clone();
-    for action in actions.iter().rev() {
-        replay.seek(action.at, &mut events);
-        replay.act(&action.commands, &mut events).ok()?;
-    }
-    if replay.present().now() < present.now() {
-        replay.seek(present.now(), &mut events);
-    }
-    // A different number of events means that the past has changed after all. The run then stays as it is.
-    (replay.event_count() == timeline.event_count()).then_some(replay)
+    Some((position, request))
 }
 
 fn is_request_of(command: &Command, name: &str) -> bool {

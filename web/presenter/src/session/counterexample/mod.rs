@@ -46,6 +46,8 @@ pub struct Case {
     pub is_harm_stored: bool,
     /// The same steps with all rules.
     pub with_all_rules: Timeline,
+    /// The time at which the run opens, and the number of items that have happened by then.
+    pub(super) opens_at: (Micros, u64),
     run_id: u64,
 }
 
@@ -212,8 +214,17 @@ impl Counterexamples {
         let until = if why.broken.is_some() { scenario.until + GOES_ON_FOR } else { scenario.until };
         player.load(Scenario { until: until.min(limits::SPAN), ..scenario }, None);
         go_before(&why, player);
-        self.case =
-            Some(Case { rules, aim, why, link, is_harm_stored, with_all_rules, run_id: player.run.id() });
+        let opens_at = (player.run.now(), player.run.present().items());
+        self.case = Some(Case {
+            rules,
+            aim,
+            why,
+            link,
+            is_harm_stored,
+            with_all_rules,
+            opens_at,
+            run_id: player.run.id(),
+        });
         Some(Outcome::Opened)
     }
 

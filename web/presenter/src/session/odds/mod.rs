@@ -60,6 +60,14 @@ impl OddsState {
         }
     }
 
+    /// Forgets the futures of the run that has left the screen. They cannot become branches of another one.
+    pub(super) fn on_new_run(&mut self, outbox: &mut Outbox) {
+        if self.futures.as_ref().is_some_and(|futures| futures.is_running) {
+            outbox.worker_task = Some(WorkerTask::Stop);
+        }
+        *self = OddsState::default();
+    }
+
     /// Stops waiting for more futures.
     pub(super) fn on_worker_lost(&mut self) {
         if let Some(futures) = &mut self.futures {
@@ -80,8 +88,9 @@ impl OddsState {
         let mut past = run.timeline().clone();
         past.give_up_future();
         let mut scenario = scenario_of(&run.scenario, &past);
-        // The worker needs no expectations, and no time after the last step.
+        // The worker needs no expectations, no key moments, and no time after the last step.
         scenario.expect.clear();
+        scenario.key_moments.clear();
         scenario.until = scenario.steps.iter().fold(Micros(1), |latest, step| latest.max(step.at));
         let longest = scenario.setup.config.election_timeout.1;
         let futures = Futures {
@@ -101,9 +110,10 @@ impl OddsState {
         let Some((past, branch)) = self.origin.clone() else { return };
         player.set_playing(false);
         let commands = commands_of_future(past.present().world(), seed);
+        let left = player.run.timeline().clone();
         match player.run.edit(|branches, events| branches.act_in(past, branch, &commands, events)) {
             Ok(()) => {
-                player.enter_other_past(player.run.last_command_at());
+                player.enter_other_past(&left);
                 player.set_playing(true);
             }
             Err(why) => player.notices.refuse(text::refusal::of_command(&why)),

@@ -9,9 +9,7 @@ use mini_raft_core::scenario::{Scenario, Step};
 use mini_raft_core::sim::{Command, Target};
 use mini_raft_core::time::Micros;
 
-pub(super) use self::scripted_client::{
-    end_of_race, keep_client_in_step, stop_client_if_needed, why_forbidden,
-};
+pub(super) use self::scripted_client::{end_of_race, stop_client, why_forbidden};
 use super::run::ActiveRun;
 use crate::analysis::requests::SCRIPTED_CLIENT;
 use crate::i18n::translate;
@@ -63,8 +61,17 @@ const REQUESTS: usize = 90;
 /// The real time in which a message arrives, in milliseconds.
 const FLIGHT_MS: f64 = 1_125.0;
 
-pub(super) fn new() -> Scenario {
+static FIRST_EXAMPLE: LazyLock<Scenario> = LazyLock::new(|| {
     unabridged(EMPTY.clone(), ScriptedRequests::Cities(REQUESTS)).expect("the client has so many requests")
+});
+
+pub(super) fn new() -> Scenario {
+    FIRST_EXAMPLE.clone()
+}
+
+/// Whether this is the scenario exactly as Play opens it.
+pub(super) fn is_first_example(scenario: &Scenario) -> bool {
+    *scenario == *FIRST_EXAMPLE
 }
 
 /// Whether this is that scenario, also with the steps that somebody has added and shared. It is known by a request of its

@@ -17,6 +17,7 @@ use mini_raft_core::play::judge;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Command, Event};
 use mini_raft_core::time::Micros;
+use mini_raft_core::timeline::{Timeline, parting};
 
 use self::announcer::Announcer;
 pub use self::breakpoints::Breakpoints;
@@ -215,6 +216,18 @@ impl Player {
         self.run.now() >= moment
     }
 
+    /// Simulates up to the moment of a link. With `items`, only so many items of its microsecond happen. Returns false if
+    /// there are too many events on the way.
+    pub(super) fn simulate_to_link(&mut self, moment: Micros, items: Option<u64>) -> bool {
+        let Some(items) = items else { return self.simulate_to(moment) };
+        if !self.simulate_to(moment - Micros(1)) {
+            return false;
+        }
+        self.run.edit(|branches, events| branches.timeline_mut().seek_within(moment, items, events));
+        self.process_silently();
+        true
+    }
+
     /// Steps back until only `count` events are past.
     pub(super) fn rewind_to_event(&mut self, count: u64) {
         self.run.edit(|branches, _| {
@@ -224,30 +237,43 @@ impl Player {
         self.process_silently();
     }
 
-    /// Discards the part of the run after the present moment, so that a command here begins no branch.
+    /// Discards the part of the run after the present moment, so that a command here begins no branch. The
+    /// user's later actions stay.
     pub(super) fn discard_future(&mut self) {
-        self.run.edit(|branches, _| branches.timeline_mut().give_up_future());
+        self.run.edit(|branches, _| branches.timeline_mut().forget_later_moments());
         self.enter_branch(self.run.now());
     }
 
     /// Executes commands as one step of undo. In the past, this begins a branch. Returns whether it did, or why a
     /// command is impossible, in English.
     pub(super) fn execute(&mut self, commands: &[Command]) -> Result<bool, String> {
+        let mut draft = self.run.branches().draft();
+        let mut events = Vec::new();
+        draft.act(commands, &mut events)?;
+        Ok(self.commit(draft, events))
+    }
+
+    /// Takes over the action that was prepared in a draft of the run, with its events. Returns whether it begins a branch.
+    pub(super) fn commit(&mut self, draft: Timeline, events: Vec<Event>) -> bool {
         let branch = self.run.branches().current().id;
-        self.run.edit(|branches, events| branches.act(commands, events))?;
+        let began_at = self.run.now();
+        self.run.edit(|branches, pending| {
+            branches.commit(draft);
+            pending.extend(events);
+        });
         let begins_branch = self.run.branches().current().id != branch;
         if begins_branch {
             let first = self.run.pending().first().map(|event| event.seq);
             for event in self.run.pending() {
                 self.stage.observe_loss(event);
             }
-            self.enter_branch(self.run.last_command_at());
+            self.enter_branch(began_at);
             self.announce_from(first);
             self.announcer.say(text::branches::BEGUN.to_string());
         } else {
             self.process_events();
         }
-        Ok(begins_branch)
+        begins_branch
     }
 
     /// Catches up with a change of the branch from `parted_at` on that leaves the past as it is.
@@ -256,8 +282,10 @@ impl Player {
         self.after_move();
     }
 
-    /// Catches up with a switch to a branch whose past differs from `parted_at` on.
-    pub(super) fn enter_other_past(&mut self, parted_at: Micros) {
+    /// Catches up with a switch to a branch whose past may differ from that of `left`.
+    pub(super) fn enter_other_past(&mut self, left: &Timeline) {
+        let now = self.run.now();
+        let parted_at = parting(left, self.run.timeline()).map_or(now, |parting| parting.at.min(now));
         self.stage.clear_fading();
         self.playback.drop_remainder();
         self.changes.new_past = true;

@@ -2,6 +2,7 @@
 //! log, so that a click on another scenario loses nothing.
 
 use mini_raft_core::scenario::Scenario;
+use mini_raft_course::sites::Site;
 
 use super::{Announcer, Breakpoints, Changes, KeyMoments, NoticeView, Player, SIMULATE_EVENTS_MAX, Tone};
 use crate::message_log::MessageLog;
@@ -64,8 +65,37 @@ impl Player {
     /// Starts the present scenario again.
     pub(in crate::session) fn restart(&mut self, seed: u64) {
         let scenario = self.run.scenario.clone();
-        let speed = self.playback.speed();
-        self.begin(ActiveRun::start(scenario, self.run.library_index, seed, speed), Handover::default());
+        self.begin_again(ActiveRun::start(scenario, self.run.library_index, seed, self.playback.speed()));
+    }
+
+    /// Starts the present scenario with other settings. For the user it is still the same scenario, so it keeps the speed
+    /// and the break-points.
+    pub(in crate::session) fn restart_as(&mut self, scenario: Scenario) {
+        let seed = scenario.setup.seed;
+        self.begin_again(ActiveRun::start(scenario, None, seed, self.playback.speed()));
+    }
+
+    fn begin_again(&mut self, mut run: ActiveRun) {
+        if run.scenario.setup.nodes == self.run.scenario.setup.nodes {
+            run.sites.clone_from(&self.run.sites);
+        }
+        self.begin(run, Handover::default());
+    }
+
+    /// Lets the servers of the run that has just begun stand in these sites.
+    pub(in crate::session) fn set_sites(&mut self, sites: Vec<Site>) {
+        self.stage.sites.clone_from(&sites);
+        self.run.sites = sites;
+        self.stage.measure(self.run.world());
+    }
+
+    /// Whether Undo returns to the previous run, because the last thing that the user did was to start this one. In a
+    /// lecture, a press too many is common, so there Undo takes back only *Start over*.
+    pub(crate) fn undo_leaves_run(&self) -> bool {
+        let Some(previous) = self.previous_scenario() else { return false };
+        let run = &self.run;
+        let has_work = run.branches().can_undo() || run.branches().can_redo() || run.was_changed();
+        !has_work && (!run.began_by_hand || *previous == run.scenario)
     }
 
     /// Plays a new run.

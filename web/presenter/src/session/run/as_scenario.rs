@@ -93,16 +93,19 @@ pub(in crate::session) fn scenario_of(scenario: &Scenario, timeline: &Timeline) 
 
 /// Returns whether the run matches the scenario exactly up to this moment.
 fn is_as_written(scenario: &Scenario, timeline: &Timeline, until: Micros) -> bool {
-    let mut steps: Vec<&Step> = scenario.steps.iter().filter(|step| step.at <= until).collect();
-    steps.sort_by_cached_key(|step| step.at);
-    let done = timeline.journal().iter().take_while(|(at, _)| *at <= until);
-    timeline.present().world().setup() == &scenario.setup
-        && steps.iter().map(|step| (step.at, &step.command)).eq(done.map(|(at, command)| (*at, command)))
+    timeline.present().world().setup() == &scenario.setup && has_same_steps(scenario, timeline, until)
 }
 
 /// Returns whether the user has added no step to the scenario, and left out none.
 fn is_untouched(scenario: &Scenario, timeline: &Timeline) -> bool {
-    timeline.journal().len() == scenario.steps.len() && has_all_steps(scenario, timeline)
+    timeline.journal().len() == scenario.steps.len() && has_same_steps(scenario, timeline, Micros::MAX)
+}
+
+fn has_same_steps(scenario: &Scenario, timeline: &Timeline, until: Micros) -> bool {
+    let mut steps: Vec<&Step> = scenario.steps.iter().filter(|step| step.at <= until).collect();
+    steps.sort_by_cached_key(|step| step.at);
+    let done = timeline.journal().iter().take_while(|(at, _)| *at <= until);
+    steps.iter().map(|step| (step.at, &step.command)).eq(done.map(|(at, command)| (*at, command)))
 }
 
 fn has_all_steps(scenario: &Scenario, timeline: &Timeline) -> bool {

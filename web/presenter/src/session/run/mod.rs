@@ -53,7 +53,7 @@ pub struct ActiveRun {
     pub(super) has_request_numbers: bool,
     /// Whether its lesson shows the voting rule on some page. A message keeps its words when the page turns.
     pub(super) teaches_voting_rule: bool,
-    /// Where its servers stand, if a lesson or a common question says so.
+    /// Where its servers stand, if a lesson, a common question or a link says so.
     pub(super) sites: Vec<Site>,
     /// The common question that the scenario answers.
     pub(super) faq_entry: Option<&'static Entry>,
@@ -258,9 +258,19 @@ impl ActiveRun {
         self.present().journal().len()..self.timeline().journal().len()
     }
 
-    /// The time of the user's last commands, or the present moment if there are none.
-    pub(super) fn last_command_at(&self) -> Micros {
-        self.present().last_deed().map_or(self.now(), |last| last.at)
+    /// Whether events or steps of the present microsecond are still to come, as after *Step forward*.
+    pub(super) fn is_within_moment(&self) -> bool {
+        let mut whole = self.present().clone();
+        whole.run_until(self.now(), &mut Vec::new());
+        whole.world().event_count() > self.event_count()
+            || whole.journal().len() > self.present().journal().len()
+    }
+
+    /// The number of items of the present microsecond that have happened.
+    pub(super) fn items_of_moment(&self) -> u64 {
+        let mut start = self.timeline().clone();
+        start.seek_within(self.now(), 0, &mut Vec::new());
+        self.present().items() - start.present().items()
     }
 
     /// Moves or changes the branches. The events that `change` produces are pending, until one of

@@ -3,8 +3,9 @@
 mod export;
 mod page_file;
 
-use mini_raft_core::scenario::link::{TooLong, to_link};
+use mini_raft_core::scenario::link::{TooLong, text_to_link, to_link};
 use mini_raft_core::scenario::{self, Scenario, limits};
+use mini_raft_course::{faq, sites};
 
 use self::export::{rust_test, shiviz, slug, trace};
 pub use self::page_file::PageFile;
@@ -82,7 +83,7 @@ impl ShareView {
             ..ShareView::default()
         };
         // A scenario beyond the limits could not be opened again.
-        match (Scenario::from_json(&share.script), link_of(&scenario, library)) {
+        match (Scenario::from_json(&share.script), link_with_sites(&scenario, run, library)) {
             (Err(mistakes), _) => {
                 share.error = text::share::BEYOND_LIMITS.to_string();
                 share.error_detail = mistakes.0.first().map(ToString::to_string);
@@ -90,15 +91,34 @@ impl ShareView {
             (_, Err(too_long)) => share.error = text::share::too_long(too_long),
             (Ok(_), Ok(link)) => share.fragment = fragment::link(&link, moment),
         }
+        let mut needs_items = run.is_within_moment();
         // The link to an unchanged counterexample opens its explanation, too.
         if let Some(case) = counterexamples.case_of(run)
             && !case.link.is_empty()
             && !run.was_changed()
         {
             share.fragment = format!("#break={}&t={}", case.link, moment.0);
+            // The time at which it opens stands for the place just before the violation.
+            let (opening_time, opening_items) = case.opens_at;
+            if moment == opening_time {
+                needs_items = run.present().items() != opening_items;
+            }
+        }
+        if needs_items && moment == run.now() && !share.fragment.is_empty() {
+            share.fragment += &format!("&done={}", run.items_of_moment());
         }
         share
     }
+}
+
+/// Adds the sites of the run to [`link_of`], unless the page knows them, because the scenario is that of an answer.
+fn link_with_sites(scenario: &Scenario, run: &ActiveRun, library: &Library) -> Result<String, TooLong> {
+    let link = link_of(scenario, library)?;
+    if run.sites.is_empty() || faq::entry_of(scenario).is_some_and(|entry| entry.sites() == run.sites) {
+        return Ok(link);
+    }
+    let packed = text_to_link(&sites::to_json(&run.sites).to_string())?;
+    Ok(format!("{link}&sites={packed}"))
 }
 
 /// Returns the part of a link that stands for the scenario: its name if it is in the library, and otherwise its content.

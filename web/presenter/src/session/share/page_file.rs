@@ -1,6 +1,7 @@
 //! What the page opens when it is saved as one file, or embedded in another page.
 
 use super::export::slug;
+use crate::msg::PageView;
 use crate::session::{EXAMPLE_LOG, PageSession, Subject};
 
 /// A file with the whole page in it.
@@ -26,7 +27,7 @@ impl PageFile {
 }
 
 impl PageSession {
-    /// Returns the link to what is on the screen: the step of a lesson, a common question, or else the moment of the run
+    /// Returns the link to what is on the screen: the step of a lesson, an unchanged answer, or else the moment of the run
     /// at the last refresh of the share dialog. Empty if no link can hold it.
     pub fn link_to_screen(&self) -> String {
         // Other message logs come from a file, or from a server on this computer.
@@ -35,7 +36,7 @@ impl PageSession {
         }
         if self.shows_lesson() {
             self.course.link()
-        } else if self.faq_entry().is_some() {
+        } else if self.is_faq_untouched() {
             Subject::link(self)
         } else {
             self.share.fragment.clone()
@@ -47,7 +48,10 @@ impl PageSession {
         let lesson = self.course.lesson_of(self.run());
         let mut link = self.link_to_screen();
         if !link.is_empty() && lesson.is_none() {
-            link += &format!("&view={}", self.view().name());
+            // The link to a changed answer has the run, but not the answer.
+            let is_changed_answer = self.faq_entry().is_some() && !self.is_faq_untouched();
+            let view = if is_changed_answer { PageView::Play } else { self.view() };
+            link += &format!("&view={}", view.name());
         }
         if !link.is_empty() && self.screen().is_on_projector {
             link += "&projector";

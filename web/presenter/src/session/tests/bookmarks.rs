@@ -13,7 +13,6 @@ use super::*;
 use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Msg, PlaybackMsg, Unit};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::logs::view::log_view;
-use crate::test_support::random_runs::RandomRun;
 use crate::test_support::random_runs::lectures::{self, lecture, random_move};
 
 /// Returns the session of a page that was loaded again.
@@ -32,7 +31,7 @@ fn assert_same(before: &PageSession, after: &PageSession) {
 }
 
 /// Leaves out the later marks of the timeline. After a Redo of several moves, they appear only when these are played.
-fn assert_same_so_far(before: &PageSession, after: &PageSession) {
+pub(super) fn assert_same_so_far(before: &PageSession, after: &PageSession) {
     let state = |session: &PageSession| {
         let last_event = session.past().events.back().cloned();
         (
@@ -65,30 +64,6 @@ fn assert_survives_reload(before: &mut PageSession) {
         before.update(msg.clone());
         after.update(msg);
         assert_same_so_far(before, &after);
-    }
-}
-
-#[test]
-fn random_runs_survive_a_reload_at_any_moment() {
-    for seed in 0..short_or_full(9, 36) {
-        let mut run = RandomRun::new(seed);
-        (0..Rng::new(seed).below(600)).for_each(|_| run.frame());
-        assert_survives_reload(&mut run.session);
-    }
-}
-
-#[test]
-fn play_and_the_course_survive_a_reload_after_random_actions() {
-    let lessons =
-        (0..session().course.syllabus.lessons().len()).map(|it| format!("#lesson={it}.{}", 1 + it % 4));
-    let others = ["#view=play", "#decide=3", "#practice=3", "#logs=3/3,3,4/3,3,5", "#break=log-up-to-date"];
-    for (seed, link) in (0..).zip(lessons.chain(others.map(str::to_owned))) {
-        let (mut rng, mut session) = (Rng::new(seed), by_hand::opened(Msg::OpenLink(link)));
-        for action in [ClusterMsg::TimeOut, ClusterMsg::Isolate, ClusterMsg::Crash] {
-            session.update(action(rng.below(3) as u32));
-            session.update(PlaybackMsg::RunTo { at_us: session.now().0 + rng.below(200_000) });
-            assert_survives_reload(&mut session);
-        }
     }
 }
 

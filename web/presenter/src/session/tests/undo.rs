@@ -1,108 +1,132 @@
-//! Undo and Redo agree with a plain model: a stack of runs.
-
-use mini_raft_core::rng::Rng;
+//! Undo returns to what was there, although an action also changes other steps of the journal.
 
 use super::bookmarks::reloaded;
+use super::experiments::act;
+use super::first_minute::after;
+use super::visitor::{leader, run_for};
 use super::*;
-use crate::msg::BranchMsg;
+use crate::msg::{BranchMsg, ByHandMsg};
+use crate::stage_layout::split::small_side;
+use crate::test_support::random_runs::set;
 
-/// An action, with the run in which the user took it.
-#[derive(Clone)]
-struct Action {
-    step: (Micros, Command),
-    before: Vec<Action>,
-}
-
-#[derive(Default)]
-struct Model {
-    run: Vec<Action>,
-    /// The runs that Undo has left, each with the number of its past actions.
-    undone: Vec<(Vec<Action>, usize)>,
-}
-
-/// Each method takes the number of past actions, and returns the new one.
-impl Model {
-    fn act(&mut self, past: usize, step: (Micros, Command)) -> usize {
-        let before = self.run.clone();
-        self.run.truncate(past);
-        self.run.push(Action { step, before });
-        self.undone.clear();
-        past + 1
-    }
-
-    fn undo(&mut self, past: usize) -> usize {
-        let Some(last) = past.checked_sub(1) else { return 0 };
-        let before = self.run[last].before.clone();
-        self.undone.push((std::mem::replace(&mut self.run, before), past));
-        last
-    }
-
-    fn redo(&mut self, past: usize) -> usize {
-        let Some((run, past)) = self.undone.pop() else { return past };
-        self.run = run;
-        past
-    }
-}
-
-fn past_actions(session: &PageSession) -> &[(Micros, Command)] {
-    session.run().present().journal()
+fn journal(session: &PageSession) -> Vec<(Micros, Command)> {
+    session.run().timeline().journal().to_vec()
 }
 
 #[test]
-fn undo_does_not_bring_back_an_action_that_was_undone() {
-    let mut session = session();
-    session.update(PlaybackMsg::RunTo { at_us: 1_200_000 });
-    session.update(ClusterMsg::Crash(0));
-    session.update(PlaybackMsg::SkipAhead);
-    session.update(BranchMsg::Undo);
-    session.update(PlaybackMsg::StepForward);
-    session.update(ClusterMsg::Crash(3));
-    session.update(BranchMsg::Undo);
-    assert!(session.world().machines().iter().all(|machine| machine.status() == Status::Running));
-    assert_eq!(session.run().timeline().journal(), []);
+fn redo_brings_back_two_crashes_of_one_moment() {
+    let mut session = after(12.0);
+    act(&mut session, Msg::SwitchView(PageView::Laboratory));
+    let untouched = journal(&session);
+    act(&mut session, ClusterMsg::Crash(0));
+    act(&mut session, ClusterMsg::Crash(2));
+    let crashed = journal(&session);
+    act(&mut session, PlaybackMsg::StepBack);
+    act(&mut session, BranchMsg::Undo);
+    assert_eq!(journal(&session), untouched);
+    act(&mut session, BranchMsg::Redo);
+    assert_eq!(journal(&session), crashed);
 }
 
 #[test]
-fn random_actions_moves_and_reloads_agree_with_a_stack_of_runs() {
-    for seed in 0..mini_raft_sweep::short_or_full(10, 300) {
-        let (mut rng, mut session, mut model) = (Rng::new(seed), session(), Model::default());
-        // Many more turns could exceed the number of branches that a run keeps.
-        for turn in 0..24 {
-            let (past, now) = (past_actions(&session).len(), session.now().0);
-            let expected = match rng.below(12) {
-                0..3 => {
-                    let node = rng.below(5) as u32;
-                    let is_up = session.world().machines()[node as usize].status() == Status::Running;
-                    session.update(if is_up { ClusterMsg::Crash(node) } else { ClusterMsg::Restart(node) });
-                    model.act(past, past_actions(&session).last().expect("the action").clone())
-                }
-                3..6 => {
-                    session.update(BranchMsg::Undo);
-                    model.undo(past)
-                }
-                6 | 7 => {
-                    session.update(BranchMsg::Redo);
-                    model.redo(past)
-                }
-                8 => {
-                    session = reloaded(&mut session);
-                    past
-                }
-                kind => {
-                    session.update(match kind {
-                        9 => PlaybackMsg::RunTo { at_us: now + rng.below(200_000) },
-                        10 => PlaybackMsg::Seek { at_us: now.saturating_sub(rng.below(100_000)) },
-                        _ => PlaybackMsg::StepForward,
-                    });
-                    past_actions(&session).len()
-                }
-            };
-            let steps: Vec<_> = model.run.iter().map(|action| action.step.clone()).collect();
-            assert_eq!(
-                (session.run().timeline().journal(), past_actions(&session).len()),
-                (&steps[..], expected),
-                "seed {seed}, turn {turn}"
-            );
+fn a_write_is_retried_again_once_the_split_is_gone() {
+    let mut sent = after(12.0);
+    act(&mut sent, set("city", "Oslo"));
+    let crash = ClusterMsg::Crash(leader(&sent));
+    let split = ClusterMsg::Partition(small_side(sent.world()));
+    let mut without_split = reloaded(&mut sent);
+    act(&mut without_split, crash.clone());
+
+    let leave_out = BranchMsg::LeaveOut(journal(&sent).len());
+    for take_back in [Msg::from(BranchMsg::Undo), leave_out.into(), PlaybackMsg::StepBack.into()] {
+        let mut session = reloaded(&mut sent);
+        act(&mut session, split.clone());
+        assert!(!journal(&session).starts_with(&journal(&sent)), "the split cancels the retries");
+        let mut session = reloaded(&mut session);
+        act(&mut session, take_back.clone());
+        act(&mut session, crash.clone());
+        assert_eq!(journal(&session), journal(&without_split), "{take_back:?}");
+    }
+}
+
+#[test]
+fn steps_that_were_left_out_stay_out() {
+    let mut session = at_link("#s=reelection_after_leader_failure");
+    let all = journal(&session);
+    act(&mut session, BranchMsg::LeaveOutRest);
+    let rest = journal(&session);
+    assert!(rest.len() < all.len());
+    for _ in 0..2 {
+        act(&mut session, ClusterMsg::Crash(1));
+        act(&mut session, BranchMsg::Undo);
+        assert_eq!(journal(&session), rest);
+    }
+    act(&mut session, BranchMsg::Undo);
+    assert_eq!(journal(&session), all);
+}
+
+#[test]
+fn the_notice_names_each_step_that_goes_with_the_one_left_out() {
+    for at_us in [0, u64::MAX] {
+        let mut session = after(12.0);
+        let untouched = journal(&session);
+        let first = session.run().later_steps().start;
+        for node in 0..3 {
+            act(&mut session, ClusterMsg::Crash(node));
+            run_for(&mut session, 10);
+        }
+        act(&mut session, PlaybackMsg::Seek { at_us });
+        act(&mut session, BranchMsg::LeaveOut(first));
+        assert_eq!(journal(&session), untouched, "the scripted client goes on, too");
+        let said = session.notice().title.clone() + &session.notice().lines.concat();
+        for node in 0..3 {
+            assert_eq!(said.matches(&format!("node-{node} crashes")).count(), 1, "{said}");
         }
     }
+}
+
+#[test]
+fn undo_never_leaves_a_lecture_but_takes_back_start_over() {
+    let mut session = after(12.0);
+    act(&mut session, ClusterMsg::Crash(0));
+    act(&mut session, ByHandMsg::Begin);
+    let lecture = session.run().id();
+    session.update(BranchMsg::Undo);
+    act(&mut session, ClusterMsg::Elect(1));
+    let elected = journal(&session);
+    for msg in [BranchMsg::Undo, BranchMsg::Undo, BranchMsg::Redo] {
+        session.update(msg);
+    }
+    assert_eq!((session.run().id(), &journal(&session)), (lecture, &elected));
+
+    session.update(LibraryMsg::Restart { seed: session.run().seed });
+    assert_ne!(journal(&session), elected);
+    act(&mut session, BranchMsg::Undo);
+    assert_eq!(journal(&session), elected);
+}
+
+#[test]
+fn undo_stays_in_the_run_while_there_is_something_to_redo() {
+    let mut session = after(12.0);
+    act(&mut session, ClusterMsg::Crash(0));
+    act(&mut session, LibraryMsg::Restart { seed: 1 });
+    act(&mut session, ClusterMsg::Crash(1));
+    let crashed = journal(&session);
+    act(&mut session, BranchMsg::Undo);
+    assert!(!crate::panels::timeline::view::timeline(&session).can_undo);
+    session.update(BranchMsg::Undo);
+    act(&mut session, BranchMsg::Redo);
+    assert_eq!(journal(&session), crashed);
+}
+
+#[test]
+fn a_refused_request_neither_waits_nor_cancels_retries() {
+    let mut session = at_link("#s=default&t=320000");
+    let old = leader(&session);
+    act(&mut session, set("n", "1"));
+    act(&mut session, ClusterMsg::Isolate(old));
+    let before = session.run().branches().save();
+    session.update(ClusterMsg::Request { op: Op::Get { key: "n".into() }, to: Some(8), once: false });
+    assert!(session.refusal().is_some());
+    assert_eq!(session.run().branches().save(), before);
 }

@@ -1,0 +1,121 @@
+//! Undo and Redo. The history says which journal they lead to, and this module chooses the branch that shows it.
+
+use super::history::{Change, History};
+use super::{BranchId, Branches, Origin};
+use crate::cluster::Event;
+use crate::timeline::rewrite::Moment;
+
+impl Branches {
+    /// Whether there is something to undo before the present moment.
+    pub fn can_undo(&self) -> bool {
+        let has_left_out = |history: &History| history.changes.iter().any(|change| change.action.leaves_out);
+        self.timeline().present().last_deed().is_some()
+            || (has_left_out(&self.present.history) && self.present.is_recorded())
+    }
+
+    /// Whether something was undone and nothing done since.
+    pub fn can_redo(&self) -> bool {
+        !self.undone.is_empty() && self.present.is_recorded()
+    }
+
+    /// Undoes the last deed: goes to just before it, in a branch with the journal from before it. The branch with the
+    /// deed stays. If a step was left out last, undoing restores it instead. Returns false if there is nothing to undo.
+    pub fn undo(&mut self, events: &mut Vec<Event>) -> bool {
+        self.can_undo() && self.try_undo(events).is_some()
+    }
+
+    /// Redoes what was undone last, at its old moment, with the future that it had. Returns false if there is nothing
+    /// to redo.
+    pub fn redo(&mut self, events: &mut Vec<Event>) -> bool {
+        self.can_redo() && self.try_redo(events).is_some()
+    }
+
+    fn try_undo(&mut self, events: &mut Vec<Event>) -> Option<()> {
+        if !self.can_redo() {
+            self.undone.clear();
+        }
+        let done = self.timeline().present().done();
+        let mut history = self.present.history();
+        // The deeds after the present moment go with the action before them.
+        let mut undone: Vec<Change> = Vec::new();
+        while history.changes.last().is_some_and(|last| !last.action.leaves_out && last.action.place >= done)
+        {
+            undone.push(history.undo()?);
+        }
+        let deed = history.last_commands()?;
+        let change = history.undo()?;
+        let action = change.action;
+        undone.push(change);
+
+        if let Some(id) = self.branch_with(&history, action.before) {
+            self.return_to(id, history, action.before, events);
+        } else {
+            let from = self.current().id;
+            let origin =
+                if action.leaves_out { Origin::Did { from, deed } } else { Origin::Undid { from, deed } };
+            self.make_disposable(origin);
+            self.present.rewrite(history, action.before, events);
+        }
+        self.undone.push(undone);
+        Some(())
+    }
+
+    fn try_redo(&mut self, events: &mut Vec<Event>) -> Option<()> {
+        let mut history = self.present.history();
+        let (first, later) = self.undone.last()?.split_last()?;
+        let action = first.action;
+        history.redo(first.clone())?;
+        let deed = history.last_commands()?;
+        for change in later.iter().rev() {
+            history.redo(change.clone())?;
+        }
+
+        if let Some(id) = self.branch_with(&history, action.after) {
+            self.return_to(id, history, action.after, events);
+        } else {
+            let from = self.current().id;
+            let origin =
+                if action.leaves_out { Origin::Undid { from, deed } } else { Origin::Did { from, deed } };
+            self.make_disposable(origin);
+            // From the action on, the events are new to the caller.
+            self.present.timeline.go_to(action.before, events);
+            self.present.timeline.forget_later_moments();
+            self.present.rewrite(history, action.after, events);
+        }
+        self.undone.pop();
+        Some(())
+    }
+
+    /// Returns another branch that has this journal and has reached this moment, so that branches do not pile up.
+    fn branch_with(&self, history: &History, moment: Moment) -> Option<BranchId> {
+        let found = self.aside.iter().rfind(|other| {
+            other.timeline.has_reached(moment) && other.timeline.present().has_steps(&history.steps)
+        });
+        found.map(|other| other.branch.id)
+    }
+
+    fn return_to(&mut self, id: BranchId, history: History, moment: Moment, events: &mut Vec<Event>) {
+        let left = self.current().id;
+        let was_disposable = self.is_disposable();
+        self.exchange(id);
+        if was_disposable {
+            self.delete(left);
+        }
+        self.present.history = history;
+        self.present.timeline.go_to(moment, events);
+    }
+
+    /// Goes on in a copy of the present branch, unless nothing is lost with it.
+    fn make_disposable(&mut self, origin: Origin) {
+        if !self.is_disposable() {
+            self.fork(origin);
+            self.is_from_undo = true;
+        }
+    }
+
+    /// Whether the present branch is only an intermediate stage of undoing: nothing new was done in it, and it has no
+    /// name.
+    fn is_disposable(&self) -> bool {
+        self.is_from_undo && !self.undone.is_empty() && self.current().name.is_none()
+    }
+}

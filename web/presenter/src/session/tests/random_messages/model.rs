@@ -1,0 +1,130 @@
+//! A plain model of Undo and Redo: each action keeps a copy of the whole journal from before it.
+
+use std::collections::BTreeMap;
+
+use mini_raft_core::sim::Command;
+use mini_raft_core::time::Micros;
+use mini_raft_core::timeline::BranchId;
+
+use crate::msg::{BranchMsg, Msg, OddsMsg};
+use crate::session::PageSession;
+
+/// A branch, and the place in it.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct State {
+    run: u64,
+    branch: BranchId,
+    journal: Vec<(Micros, Command)>,
+    done: usize,
+    now: Micros,
+    events: u64,
+}
+
+impl State {
+    pub(super) fn of(session: &PageSession) -> State {
+        let run = session.run();
+        State {
+            run: run.id(),
+            branch: run.branches().current().id,
+            journal: run.timeline().journal().to_vec(),
+            done: run.later_steps().start,
+            now: run.now(),
+            events: run.event_count(),
+        }
+    }
+
+    fn place(&self) -> (usize, Micros, u64) {
+        (self.done, self.now, self.events)
+    }
+}
+
+#[derive(Clone)]
+struct Action {
+    before: State,
+    /// Undo takes the action back once so many steps are done.
+    past_from: usize,
+}
+
+#[derive(Default)]
+pub(super) struct Model {
+    /// The latest actions of each branch. The model does not know those that came with a lecture or a lesson.
+    actions: BTreeMap<BranchId, Vec<Action>>,
+    /// What each Undo has left.
+    undone: Vec<(State, Vec<Action>)>,
+}
+
+impl Model {
+    /// Checks what a message has done to the journal. Without a message, the run has played for a frame.
+    pub(super) fn check(&mut self, msg: Option<&Msg>, before: State, session: &PageSession) {
+        let after = State::of(session);
+        if after.run != before.run {
+            let has_work = !self.undone.is_empty() || !self.actions_of(&before).is_empty();
+            assert!(msg != Some(&BranchMsg::Undo.into()) || !has_work, "Undo has left the run");
+            assert!(msg.is_none_or(Msg::may_replace_run), "the page has not saved the replaced run");
+            *self = Model::default();
+            return;
+        }
+        let is_changed = after.branch != before.branch || after.journal != before.journal;
+        let is_lecture = session.run().began_by_hand;
+        match msg {
+            Some(Msg::Branch(BranchMsg::Undo)) => self.undo(before, &after, is_lecture),
+            Some(Msg::Branch(BranchMsg::Redo)) => self.redo(&before, &after),
+            // A lecture completes its present move even if it refuses the next.
+            Some(Msg::Cluster(_)) if session.refusal().is_some() && !is_lecture => {
+                assert_eq!(after, before, "a refused action has changed the run");
+            }
+            _ if !is_changed => {}
+            Some(Msg::Branch(BranchMsg::Switch(_))) => self.undone.clear(),
+            Some(Msg::Branch(BranchMsg::LeaveOut(_) | BranchMsg::LeaveOutRest)) => {
+                self.act(before, &after, 0)
+            }
+            Some(Msg::Cluster(_) | Msg::MenuKey { .. } | Msg::ByHand(_) | Msg::Playback(_)) if is_lecture => {
+                assert_eq!(session.refused_move(), None, "a refused move has changed the run");
+                let deed = session.run().present().last_deed();
+                let place = deed.map_or(0, |deed| deed.place).max(before.done);
+                self.act(before, &after, place + 1);
+            }
+            Some(Msg::Cluster(_) | Msg::MenuKey { .. }) => self.act(before.clone(), &after, before.done + 1),
+            // A future continues the branch whose odds were asked, and a lesson takes steps of its own.
+            Some(Msg::Odds(OddsMsg::Open(_))) => *self = Model::default(),
+            None | Some(Msg::Course(_)) if session.shows_lesson() => *self = Model::default(),
+            _ => panic!("this is not an action, but it has changed the journal"),
+        }
+    }
+
+    fn actions_of(&self, state: &State) -> Vec<Action> {
+        self.actions.get(&state.branch).cloned().unwrap_or_default()
+    }
+
+    fn act(&mut self, before: State, after: &State, past_from: usize) {
+        let mut actions = self.actions_of(&before);
+        actions.push(Action { before, past_from });
+        self.actions.insert(after.branch, actions);
+        self.undone.clear();
+    }
+
+    fn undo(&mut self, before: State, after: &State, is_lecture: bool) {
+        let actions = self.actions_of(&before);
+        let last = actions.iter().rposition(|action| action.past_from <= before.done);
+        if let Some(last) = last {
+            assert_eq!(after.journal, actions[last].before.journal, "Undo has led to another journal");
+            // A lecture goes to the end of a move.
+            if !is_lecture {
+                assert_eq!(after.place(), actions[last].before.place(), "Undo has led to another moment");
+            }
+        } else if after.branch == before.branch && after.journal == before.journal {
+            return;
+        }
+        self.actions.insert(after.branch, actions[..last.unwrap_or(0)].to_vec());
+        self.undone.push((before, actions));
+    }
+
+    fn redo(&mut self, before: &State, after: &State) {
+        if let Some((left, actions)) = self.undone.pop() {
+            assert_eq!(after.journal, left.journal, "Redo has led to another journal");
+            self.actions.insert(after.branch, actions);
+        } else if !self.actions_of(before).is_empty() {
+            assert_eq!(after.journal, before.journal, "there was nothing to redo");
+        }
+    }
+}
