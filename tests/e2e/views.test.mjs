@@ -117,6 +117,40 @@ pageTest("The views show the same moment; a reload keeps the view, and a link do
   await viewIs(page, "learn");
 });
 
+pageTest("Back and Forward between two views keep the work of both, also after a reload", FIRST_VISIT, async ({ page }) => {
+  await pause(page);
+  await switchView(page, "Laboratory");
+  await choose(page, "node-2", "Crash");
+  await choose(page, "node-3", "Crash");
+  await page.goBack();
+  await viewIs(page, "play");
+  await choose(page, "node-4", "Crash");
+  await page.reload();
+  await becomes(page, "node-4", { role: "down" });
+  await viewIs(page, "play");
+  await page.goForward();
+  await viewIs(page, "laboratory");
+  await page.goBack();
+  await viewIs(page, "play");
+  await switchView(page, "Laboratory");
+  for (const node of ["node-2", "node-3", "node-4"]) await becomes(page, node, { role: "down" });
+});
+
+pageTest("A shared run of Play leads back to the first example", FIRST_VISIT, async ({ page, openPage }) => {
+  const wayBack = page.getByRole("button", { name: "Back to the first example" });
+  await pause(page);
+  await choose(page, "node-2", "Crash");
+  assert.equal(await wayBack.count(), 0);
+  await page.getByRole("button", { name: "Share and save", exact: true }).click();
+  const link = await page.getByRole("textbox", { name: "Link", exact: true }).inputValue();
+  await page.goto("about:blank");
+  await openPage(new URL(link).hash);
+  await becomes(page, "node-2", { role: "down" });
+  await wayBack.click();
+  await becomes(page, "node-2", { role: "follower" });
+  await wayBack.waitFor({ state: "detached" });
+});
+
 pageTest("A notice neither covers the card of a lesson nor moves the stage", FIRST_VISIT, async ({ page }) => {
   await pause(page);
   await choose(page, "node-2", "Crash");

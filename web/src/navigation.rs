@@ -1,6 +1,6 @@
 //! Reload, Back and Forward. Each scenario or lesson that the user opens gets an entry in the browser's history, and
 //! so does each switch of the view and each run that replaces a changed one. The tab's storage keeps a [`Bookmark`] for
-//! each entry.
+//! each run. The entries of two views of one run share it, so Back changes the view and keeps the work.
 //!
 //! The entry itself holds only an id: when the page hears of Back, it can no longer write to the entry that was left.
 
@@ -10,11 +10,11 @@ use std::time::Duration;
 
 use leptos::prelude::{set_timeout, window_event_listener_untyped};
 use mini_raft_presenter::links::fragment;
-use mini_raft_presenter::msg::Msg;
+use mini_raft_presenter::msg::{Msg, PageView};
 use mini_raft_presenter::session::{Bookmark, PageSession, Subject, Tone};
 use mini_raft_presenter::text;
 
-use crate::browser::{self, Connection, Storage};
+use crate::browser::{self, Connection, HistoryId, Storage};
 use crate::state::{Dispatcher, RunHandle};
 
 /// How long a change waits to be saved. Saving blocks the page, and a slider sends a message in every frame.
@@ -35,8 +35,11 @@ pub(crate) struct Navigation {
 }
 
 struct Entry {
-    id: String,
+    id: HistoryId,
     subject: Subject,
+    /// The view in the last frame.
+    view: PageView,
+    has_run_of_lesson: bool,
     /// The session's run when `subject` was last compared.
     run_id: u64,
     /// Whether the entry's link has not opened its run: it is wrong, or it needs more time. A reload then tries the link
@@ -82,41 +85,55 @@ impl Navigation {
             return false;
         }
         let id = browser::entry_id();
-        let is_first = match &*self.entry.borrow() {
-            Some(entry) if Some(&entry.id) == id.as_ref() => return false,
-            entry => entry.is_none(),
-        };
+        let left = self.entry.borrow().as_ref().map(|entry| entry.id.clone());
+        if left.is_some() && left == id {
+            return false;
+        }
         // The session still shows the entry that the user has left, and may return to.
         self.save(session);
         // The page gives an id to each entry that it shows, so an entry without one is new.
-        let was_visited = id.is_some();
-        let id = id.unwrap_or_else(browser::name_entry);
-        // The bookmark leaves the storage. If restoring it stops the page, the next reload then starts without it.
-        let bookmark = browser::take_bookmark(&id).and_then(|text| serde_json::from_str(&text).ok());
-        let is_restored = bookmark.is_some_and(|bookmark| self.restore(&bookmark, session));
+        match id {
+            Some(id) => self.return_to_entry(id, left.as_ref(), session),
+            None => self.open_new_entry(left.as_ref(), session),
+        }
+        left.is_some()
+    }
+
+    fn open_new_entry(&self, left: Option<&HistoryId>, session: &mut PageSession) {
+        let run_id = session.run().id();
+        let is_pending = open_link(session);
+        // A link such as `#view=play` keeps the run.
+        let id = match left {
+            Some(left) if !is_pending && session.run().id() == run_id => left.in_view(session.view()),
+            _ => HistoryId::of_new_run(),
+        };
+        browser::name_entry(&id);
+        respect_reduced_motion(session);
+        self.enter(id, session, is_pending);
+    }
+
+    fn return_to_entry(&self, id: HistoryId, left: Option<&HistoryId>, session: &mut PageSession) {
+        let is_same_run = left.is_some_and(|left| left.bookmark == id.bookmark);
         let mut is_pending = false;
-        if !is_restored {
-            let link = browser::fragment();
-            let is_link = fragment::parse(&link).is_some();
+        if !is_same_run && !self.restore(&id, session) {
             // Back or Forward has led to an entry with neither a bookmark nor a link, so it shows what the plain
             // address does.
-            if was_visited && !is_first && !is_link {
+            if left.is_some() && fragment::parse(&browser::fragment()).is_none() {
                 session.load_first_scenario();
             }
-            session.update(Msg::OpenLink(link));
-            // A link has not opened its run if that still takes time, or if the page shows an error.
-            let is_busy = session.counterexamples.is_searching() || session.is_reading();
-            is_pending = is_link && (is_busy || session.player.notices.current().tone == Tone::Bad);
+            is_pending = open_link(session);
             // A visited entry should have had a bookmark, unless the browser forbids storage.
-            if was_visited && !is_pending && Storage::Tab.is_allowed() {
+            if !is_pending && Storage::Tab.is_allowed() {
                 session.update(Msg::Warn(text::share::BOOKMARK_LOST));
             }
         }
-        if browser::prefers_reduced_motion() {
-            session.wait_for_play();
+        if let Some(view) = id.view
+            && view != session.view()
+        {
+            session.update(Msg::SwitchView(view));
         }
+        respect_reduced_motion(session);
         self.enter(id, session, is_pending);
-        !is_first
     }
 
     /// Passes the messages of a frame to the session. Saves the run before it can be replaced, and other changes later.
@@ -153,28 +170,30 @@ impl Navigation {
         let mut borrowed = self.entry.borrow_mut();
         let Some(entry) = borrowed.as_mut() else { return };
         let old_run_id = std::mem::replace(&mut entry.run_id, session.run().id());
-        // The subject can change without the run: the page watches a cluster before it has a run of it, and the run of a
-        // lesson stays when the student leaves.
-        let is_same_kind = match entry.subject {
-            Subject::Cluster => true,
-            Subject::Course(..) => !session.live.is_watched() && session.shows_lesson(),
-            Subject::Scenario(_) | Subject::Faq(_) => !session.live.is_watched() && !session.shows_lesson(),
-        };
-        if old_run_id == entry.run_id && is_same_kind && !entry.has_switched_view {
+        let old_view = std::mem::replace(&mut entry.view, session.view());
+        if !entry.is_left(session, old_run_id) {
+            if entry.id.view.is_some_and(|view| view != entry.view) {
+                entry.id = entry.id.in_view(entry.view);
+                browser::name_entry(&entry.id);
+            }
             return;
         }
-        // If the session keeps the old run for the user to return to, Back should lead there too. But the run that a
-        // cluster replaces already has the entry before the cluster's entry.
-        let keeps_old_run =
-            session.player.previous_run_id() == Some(old_run_id) && entry.subject != Subject::Cluster;
-        if keeps_old_run || entry.has_switched_view || Subject::of(session) != entry.subject {
-            let link = Subject::link(session);
+        let link = Subject::link(session);
+        let is_same_run =
+            old_run_id == entry.run_id && !session.live.is_watched() && entry.subject != Subject::Cluster;
+        let mut id = HistoryId::of_new_run();
+        if entry.is_pending {
             // A pending entry has no run of its own for Back to return to, so it is reused.
-            let id =
-                if entry.is_pending { browser::replace_entry(&link) } else { browser::push_entry(&link) };
-            drop(borrowed);
-            self.enter(id, session, false);
+            browser::replace_entry(&id, &link);
+        } else {
+            if is_same_run {
+                browser::name_entry(&entry.id.in_view(old_view));
+                id = entry.id.in_view(entry.view);
+            }
+            browser::push_entry(&id, &link);
         }
+        drop(borrowed);
+        self.enter(id, session, false);
     }
 
     /// Stores the bookmark of the entry that the session shows, and warns once if the storage refuses it.
@@ -192,7 +211,7 @@ impl Navigation {
             return;
         }
         let bookmark = serde_json::to_string(&Bookmark::of(session)).unwrap_or_default();
-        let is_refused = Storage::Tab.is_allowed() && !browser::store_bookmark(&entry.id, &bookmark);
+        let is_refused = Storage::Tab.is_allowed() && !browser::store_bookmark(&entry.id.bookmark, &bookmark);
         if is_refused && !entry.is_refused {
             self.dispatcher.send(Msg::Warn(text::share::BOOKMARK_TOO_LARGE));
         }
@@ -224,12 +243,14 @@ impl Navigation {
 
     /// Makes the history entry with this id the one that the session shows, and saves its bookmark. `is_pending` says
     /// that its link has not opened its run.
-    fn enter(&self, id: String, session: &PageSession, is_pending: bool) {
+    fn enter(&self, id: HistoryId, session: &PageSession, is_pending: bool) {
         let subject = Subject::of(session);
         let run_id = session.run().id();
         self.entry.replace(Some(Entry {
             id,
             subject,
+            view: session.view(),
+            has_run_of_lesson: session.has_run_of_lesson(),
             run_id,
             is_pending,
             has_changes: false,
@@ -239,8 +260,11 @@ impl Navigation {
         self.save(session);
     }
 
-    /// Shows what a bookmark holds, and returns whether that has worked. For a real cluster, the page connects again.
-    fn restore(&self, bookmark: &Bookmark, session: &mut PageSession) -> bool {
+    /// Shows an entry's bookmark, and returns whether that has worked. For a real cluster, the page connects again.
+    fn restore(&self, id: &HistoryId, session: &mut PageSession) -> bool {
+        // The bookmark leaves the storage. If restoring it stops the page, the next reload then starts without it.
+        let text = browser::take_bookmark(&id.bookmark).unwrap_or_default();
+        let Ok(bookmark) = serde_json::from_str::<Bookmark>(&text) else { return false };
         if !matches!(bookmark, Bookmark::Cluster) {
             return bookmark.restore(session);
         }
@@ -251,5 +275,47 @@ impl Navigation {
             session.update(watch);
         }
         true
+    }
+}
+
+impl Entry {
+    /// Whether the session shows something that needs another entry. `old_run_id` was its run in the last frame.
+    fn is_left(&self, session: &PageSession, old_run_id: u64) -> bool {
+        if self.has_switched_view {
+            return true;
+        }
+        // The subject can change without the run: the page watches a cluster before it has a run of it, and the run of a
+        // lesson stays when the student leaves.
+        let is_same_kind = match self.subject {
+            Subject::Cluster => true,
+            Subject::Course(..) => !session.live.is_watched() && session.shows_lesson(),
+            Subject::Scenario(_) | Subject::Faq(_) => !session.live.is_watched() && !session.shows_lesson(),
+        };
+        if old_run_id == self.run_id && is_same_kind {
+            return false;
+        }
+        // If the session keeps the old run for the user to return to, Back should lead there too. But the run that a
+        // cluster replaces already has the entry before the cluster's entry.
+        let keeps_old_run =
+            session.player.previous_run_id() == Some(old_run_id) && self.subject != Subject::Cluster;
+        // An entry in Learn may share the bookmark, and needs the lesson in it.
+        let has_lost_lesson = self.has_run_of_lesson && !session.has_run_of_lesson();
+        keeps_old_run || has_lost_lesson || Subject::of(session) != self.subject
+    }
+}
+
+/// Opens the link in the page's address. Returns whether it is pending: its run takes more time, or the page shows an
+/// error.
+fn open_link(session: &mut PageSession) -> bool {
+    let link = browser::fragment();
+    let is_link = fragment::parse(&link).is_some();
+    session.update(Msg::OpenLink(link));
+    let is_busy = session.counterexamples.is_searching() || session.is_reading();
+    is_link && (is_busy || session.player.notices.current().tone == Tone::Bad)
+}
+
+fn respect_reduced_motion(session: &mut PageSession) {
+    if browser::prefers_reduced_motion() {
+        session.wait_for_play();
     }
 }

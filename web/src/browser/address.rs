@@ -5,6 +5,8 @@ use std::cell::RefCell;
 use js_sys::{Date, Math};
 use leptos::prelude::window;
 use mini_raft_presenter::links::fragment::{as_meant, split_language, with_language};
+use mini_raft_presenter::msg::PageView;
+use wasm_bindgen::JsValue;
 
 use super::{is_in_frame, listen};
 
@@ -80,45 +82,65 @@ fn url(fragment: &str) -> String {
     address() + &with_language(fragment, linked_language().as_deref())
 }
 
+/// What a history entry holds.
+#[derive(Clone, PartialEq, Eq)]
+pub struct HistoryId {
+    /// The id of the run's bookmark. The entries of all views of a run share it.
+    pub bookmark: String,
+    /// The view in which the entry shows that run. `None` if it is the view of the bookmark.
+    pub view: Option<PageView>,
+}
+
+impl HistoryId {
+    /// Returns an id whose bookmark sorts after earlier ones. The random part tells apart the frames of one tab.
+    pub fn of_new_run() -> HistoryId {
+        HistoryId {
+            bookmark: format!("{}-{}", Date::now() as u64, (Math::random() * 1e9) as u32),
+            view: None,
+        }
+    }
+
+    /// Returns the id of an entry that shows the same run in this view.
+    pub fn in_view(&self, view: PageView) -> HistoryId {
+        HistoryId { bookmark: self.bookmark.clone(), view: Some(view) }
+    }
+
+    fn state(&self) -> JsValue {
+        match self.view {
+            Some(view) => format!("{}/{}", self.bookmark, view.name()).into(),
+            None => self.bookmark.as_str().into(),
+        }
+    }
+}
+
 /// Returns the id of the current history entry. `None` if the browser has just made the entry, for a link.
-pub fn entry_id() -> Option<String> {
-    window().history().ok()?.state().ok()?.as_string()
+pub fn entry_id() -> Option<HistoryId> {
+    let state = window().history().ok()?.state().ok()?.as_string()?;
+    let (bookmark, view) = state.split_once('/').unwrap_or((&state, ""));
+    Some(HistoryId { bookmark: bookmark.to_owned(), view: PageView::named(view) })
 }
 
-/// Gives the current history entry a new id, and returns it.
-pub fn name_entry() -> String {
-    let id = new_entry_id();
-    let _ = window().history().and_then(|history| history.replace_state(&id.as_str().into(), ""));
-    id
+/// Gives the current history entry this id.
+pub fn name_entry(id: &HistoryId) {
+    let _ = window().history().and_then(|history| history.replace_state(&id.state(), ""));
 }
 
-/// Adds a history entry with this link, and returns its id.
-pub fn push_entry(link: &str) -> String {
+/// Adds a history entry with this link.
+pub fn push_entry(id: &HistoryId, link: &str) {
     // Back in a page that embeds this one must not go through the frame's runs.
     if is_in_frame() {
-        return replace_entry(link);
+        replace_entry(id, link);
+        return;
     }
-    let id = new_entry_id();
     let url = url(&with_layout(&fragment(), link));
-    let _ = window()
-        .history()
-        .and_then(|history| history.push_state_with_url(&id.as_str().into(), "", Some(&url)));
-    id
+    let _ = window().history().and_then(|history| history.push_state_with_url(&id.state(), "", Some(&url)));
 }
 
-/// Replaces the current history entry by one with this link, and returns its id.
-pub fn replace_entry(link: &str) -> String {
-    let id = new_entry_id();
+/// Replaces the current history entry by one with this link.
+pub fn replace_entry(id: &HistoryId, link: &str) {
     let url = url(&with_layout(&fragment(), link));
-    let _ = window()
-        .history()
-        .and_then(|history| history.replace_state_with_url(&id.as_str().into(), "", Some(&url)));
-    id
-}
-
-/// Returns an id that sorts after earlier ones. The random part tells apart the frames of one tab.
-fn new_entry_id() -> String {
-    format!("{}-{}", Date::now() as u64, (Math::random() * 1e9) as u32)
+    let _ =
+        window().history().and_then(|history| history.replace_state_with_url(&id.state(), "", Some(&url)));
 }
 
 /// Returns the fragment that replaces the present one to show this link. `None` if the present one stays.

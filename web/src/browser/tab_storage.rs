@@ -1,9 +1,9 @@
-//! What the tab keeps over a reload: a bookmark for each history entry, and the teacher's form. They share a few
+//! What the tab keeps over a reload: a bookmark for each run in its history, and the teacher's form. They share a few
 //! megabytes, so the bookmarks of the oldest entries make room.
 
 use super::Storage;
 
-/// How the names of bookmarks begin. The id of the entry follows, which sorts after the ids of earlier entries.
+/// How the names of bookmarks begin. The id follows, which sorts after the ids of earlier bookmarks.
 const BOOKMARK: &str = "bookmark.";
 /// Maximum number of bookmarks. Chrome and Firefox keep as many history entries.
 const BOOKMARKS_MAX: usize = 50;
@@ -11,13 +11,13 @@ const BOOKMARKS_MAX: usize = 50;
 const VALUE_BYTES_MAX: usize = 2_000_000;
 
 /// Takes the bookmark of a history entry out of the storage.
-pub fn take_bookmark(entry_id: &str) -> Option<String> {
-    take(&format!("{BOOKMARK}{entry_id}"))
+pub fn take_bookmark(id: &str) -> Option<String> {
+    take(&format!("{BOOKMARK}{id}"))
 }
 
 /// Stores the bookmark of a history entry, in the manner of [`store_in_tab`].
-pub fn store_bookmark(entry_id: &str, text: &str) -> bool {
-    let name = format!("{BOOKMARK}{entry_id}");
+pub fn store_bookmark(id: &str, text: &str) -> bool {
+    let name = format!("{BOOKMARK}{id}");
     if !store_in_tab(&name, text) {
         return false;
     }

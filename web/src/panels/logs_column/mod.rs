@@ -6,7 +6,7 @@ use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg, MemberChange};
 use mini_raft_presenter::panels::experiment::view::has_experiments;
 use mini_raft_presenter::panels::network::view::NODES_MAX;
 use mini_raft_presenter::panels::stage::note::note;
-use mini_raft_presenter::session::Feature;
+use mini_raft_presenter::session::{Feature, PageSession};
 use mini_raft_presenter::t;
 
 use super::by_hand::LastChecked;
@@ -54,6 +54,8 @@ fn Headline() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let scenario = shared.scenario;
     let shows_experiments = use_run().view(Refresh::Event, has_experiments);
+    let is_first_example = use_run().view(Refresh::Event, PageSession::shows_first_example);
+    let is_about_raft = move || is_first_example.get() && shows_experiments.get();
     let by_hand = shared.by_hand;
     let is_after_move = move || by_hand.read().current > 0;
     let go_back = move |_| dispatcher.send(LibraryMsg::LoadPlayScenario);
@@ -71,8 +73,8 @@ fn Headline() -> impl IntoView {
         }
     };
     view! {
-        <header class="headline" class:about-raft=move || shows_experiments.get() class:after-move=is_after_move>
-            <Show when=move || shows_experiments.get() fallback=other_run>
+        <header class="headline" class:about-raft=is_about_raft class:after-move=is_after_move>
+            <Show when=is_about_raft fallback=other_run>
                 <h2>{t!("Raft keeps five servers in agreement.")}</h2>
                 <p>{t!("It is the consensus algorithm inside etcd, Consul and CockroachDB.")}</p>
             </Show>
