@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::cluster_view::run_source::RunSource;
-use crate::msg::{CourseMsg, Msg, PageView, Unit};
+use crate::msg::{BranchMsg, CourseMsg, Msg, PageView, Unit};
 
 macro_rules! released {
     ($path:literal) => {
@@ -132,6 +132,26 @@ fn the_links_of_8e0058bf_open_a_lecture_by_hand_and_steps_of_lessons() {
 fn links_show_the_same_servers_at_the_same_moment() {
     assert_same_servers(released!("9ae3bc78/links.txt"), released!("9ae3bc78/states.json"));
     assert_same_servers(released!("ef1546f4/links.txt"), released!("ef1546f4/states.json"));
+    assert_same_servers(released!("bacc30bc/links.txt"), released!("bacc30bc/states.json"));
+}
+
+/// In Play, a prepared run and a lecture, three servers were crashed, and two of the crashes undone.
+#[test]
+fn bookmarks_open_with_what_can_be_undone_and_redone() {
+    use BranchMsg::{Redo, Undo};
+    let bookmarks: Vec<&str> = released!("bacc30bc/bookmarks.jsonl").lines().collect();
+    assert_eq!(bookmarks.len(), 3);
+    for text in bookmarks {
+        let mut opened = session();
+        assert!(serde_json::from_str::<Bookmark>(text).expect("a bookmark").restore(&mut opened));
+        let mut crashed = Vec::new();
+        for msg in [Redo, Redo, Undo, Undo, Undo] {
+            opened.update(msg);
+            let machines = opened.world().machines();
+            crashed.push(machines.iter().filter(|machine| machine.status() == Status::Crashed).count());
+        }
+        assert_eq!(crashed, [2, 3, 2, 1, 0]);
+    }
 }
 
 fn assert_same_servers(links: &str, states: &str) {
