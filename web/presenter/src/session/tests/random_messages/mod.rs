@@ -82,7 +82,10 @@ fn visit(seed: u64, turns: &mut Vec<String>) {
                 session.update(SelectionMsg::Select(Selection::Nothing));
                 let after = reloaded(&mut session);
                 assert_eq!(stage(&after), stage(&session), "a reload shows another stage");
-                assert_same_so_far(&session, &after);
+                // A lesson whose run has left the screen is not part of the bookmark.
+                if session.course.open().is_none() || session.shows_lesson() {
+                    assert_same_so_far(&session, &after);
+                }
                 session = after;
             }
             _ => {}
