@@ -246,10 +246,11 @@ pageTest("A teacher's lesson keeps its answer when the student leaves it, and op
     await openFile(page, file);
     await press(page, "Next");
     await eventually(page, "the question", () => location.hash.endsWith("&step=2"));
-    return card(page).getByRole("button", { name: "That is my prediction" }).count();
+    await card(page).getByRole("button", { name: "That is my prediction" }).waitFor();
+    return answered.count();
   };
-  assert.equal(await reopen(file), 0, "the same file has its answer");
-  assert.equal(await reopen(Buffer.from(String(file).replace("Let node-2 lead.", "Another lesson"))), 1, "another file has none");
+  assert.equal(await reopen(file), 1, "the same file has its answer");
+  assert.equal(await reopen(Buffer.from(String(file).replace("Let node-2 lead.", "Another lesson"))), 0, "another file has none");
 });
 
 pageTest("A bookmark may lack new fields, and the page says so if it cannot restore one", { fragment: "#lesson=1" }, async ({ page }) => {
