@@ -256,7 +256,7 @@ pageTest("A teacher's lesson keeps its answer when the student leaves it, and op
 pageTest("A bookmark may lack new fields, and the page says so if it cannot restore one", { fragment: "#lesson=1" }, async ({ page }) => {
   // The page saves when it unloads, so the bookmark must change after that.
   await page.addInitScript(() => {
-    const key = `mini-raft.bookmark.${history.state}`;
+    const key = `mini-raft.bookmark.${history.state.split("/")[0]}`;
     const { from, to } = JSON.parse(sessionStorage.edit);
     const text = sessionStorage[key];
     window.edited = text.includes(from);
@@ -339,7 +339,7 @@ pageTest("A slider saves no bookmark in its frames, and a timer saves the last c
     await frame(page);
   }
   await choose(page, "node-4", "Crash");
-  await eventually(page, "the crash is saved", () => /do\W+crash/.test(sessionStorage[`mini-raft.bookmark.${history.state}`]));
+  await eventually(page, "the crash is saved", () => /do\W+crash/.test(sessionStorage[`mini-raft.bookmark.${history.state.split("/")[0]}`]));
   assert.equal(await page.evaluate(() => window.savesInFrames), 0);
 });
 

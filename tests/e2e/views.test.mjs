@@ -136,6 +136,23 @@ pageTest("Back and Forward between two views keep the work of both, also after a
   for (const node of ["node-2", "node-3", "node-4"]) await becomes(page, node, { role: "down" });
 });
 
+pageTest("Back never shows an old copy of a run that a link or Undo has kept", FIRST_VISIT, async ({ page }) => {
+  await pause(page);
+  await page.evaluate(() => (location.hash = "#view=laboratory"));
+  await viewIs(page, "laboratory");
+  await choose(page, "node-2", "Crash");
+  await page.goBack();
+  await viewIs(page, "play");
+  await becomes(page, "node-2", { role: "down" });
+  await page.getByRole("button", { name: "Start over" }).click();
+  await page.getByRole("button", { name: "Undo" }).click();
+  await choose(page, "node-3", "Crash");
+  await page.goBack();
+  await page.locator('[data-node="node-3"]:not([data-role="down"])').waitFor();
+  await page.goBack();
+  await becomes(page, "node-3", { role: "down" });
+});
+
 pageTest("A shared run of Play leads back to the first example", FIRST_VISIT, async ({ page, openPage }) => {
   const wayBack = page.getByRole("button", { name: "Back to the first example" });
   await pause(page);

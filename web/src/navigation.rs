@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use leptos::prelude::{set_timeout, window_event_listener_untyped};
 use mini_raft_presenter::links::fragment;
-use mini_raft_presenter::msg::{Msg, PageView};
+use mini_raft_presenter::msg::Msg;
 use mini_raft_presenter::session::{Bookmark, PageSession, Subject, Tone};
 use mini_raft_presenter::text;
 
@@ -32,13 +32,13 @@ pub(crate) struct Navigation {
     may_have_moved: Rc<Cell<bool>>,
     /// The entry that the session shows. `None` before the first frame.
     entry: Rc<RefCell<Option<Entry>>>,
+    /// The id of the run that the session keeps for the user to return to, and the entry that has shown it.
+    kept_run: Rc<RefCell<Option<(u64, HistoryId)>>>,
 }
 
 struct Entry {
     id: HistoryId,
     subject: Subject,
-    /// The view in the last frame.
-    view: PageView,
     has_run_of_lesson: bool,
     /// The session's run when `subject` was last compared.
     run_id: u64,
@@ -63,6 +63,7 @@ impl Navigation {
             is_save_scheduled: Rc::default(),
             may_have_moved: Rc::new(Cell::new(true)),
             entry: Rc::default(),
+            kept_run: Rc::default(),
         };
         for name in ["pagehide", "visibilitychange"] {
             let navigation = navigation.clone();
@@ -102,10 +103,13 @@ impl Navigation {
     fn open_new_entry(&self, left: Option<&HistoryId>, session: &mut PageSession) {
         let run_id = session.run().id();
         let is_pending = open_link(session);
+        if let Some(left) = left {
+            self.note_if_kept(run_id, left, session);
+        }
         // A link such as `#view=play` keeps the run.
         let id = match left {
             Some(left) if !is_pending && session.run().id() == run_id => left.in_view(session.view()),
-            _ => HistoryId::of_new_run(),
+            _ => HistoryId::of_new_run(session.view()),
         };
         browser::name_entry(&id);
         respect_reduced_motion(session);
@@ -170,30 +174,39 @@ impl Navigation {
         let mut borrowed = self.entry.borrow_mut();
         let Some(entry) = borrowed.as_mut() else { return };
         let old_run_id = std::mem::replace(&mut entry.run_id, session.run().id());
-        let old_view = std::mem::replace(&mut entry.view, session.view());
-        if !entry.is_left(session, old_run_id) {
-            if entry.id.view.is_some_and(|view| view != entry.view) {
-                entry.id = entry.id.in_view(entry.view);
+        let view = session.view();
+        // A run has one bookmark, also if the user returns to it. Otherwise, Back would show an old copy of it.
+        let returned = self.kept_run.borrow_mut().take_if(|(run_id, _)| *run_id == entry.run_id);
+        if returned.is_none() && !entry.is_left(session, old_run_id) {
+            if entry.id.view != Some(view) {
+                entry.id = entry.id.in_view(view);
                 browser::name_entry(&entry.id);
             }
             return;
         }
-        let link = Subject::link(session);
-        let is_same_run =
-            old_run_id == entry.run_id && !session.live.is_watched() && entry.subject != Subject::Cluster;
-        let mut id = HistoryId::of_new_run();
+        let is_cluster = session.live.is_watched() || entry.subject == Subject::Cluster;
+        let id = match returned {
+            Some((_, earlier)) => earlier.in_view(view),
+            None if old_run_id == entry.run_id && !is_cluster => entry.id.in_view(view),
+            None => HistoryId::of_new_run(view),
+        };
+        if !is_cluster {
+            self.note_if_kept(old_run_id, &entry.id, session);
+        }
+        // A pending entry has no run of its own for Back to return to, so it is reused.
         if entry.is_pending {
-            // A pending entry has no run of its own for Back to return to, so it is reused.
-            browser::replace_entry(&id, &link);
+            browser::replace_entry(&id, &Subject::link(session));
         } else {
-            if is_same_run {
-                browser::name_entry(&entry.id.in_view(old_view));
-                id = entry.id.in_view(entry.view);
-            }
-            browser::push_entry(&id, &link);
+            browser::push_entry(&id, &Subject::link(session));
         }
         drop(borrowed);
         self.enter(id, session, false);
+    }
+
+    fn note_if_kept(&self, run_id: u64, entry: &HistoryId, session: &PageSession) {
+        if session.player.previous_run_id() == Some(run_id) {
+            self.kept_run.replace(Some((run_id, entry.clone())));
+        }
     }
 
     /// Stores the bookmark of the entry that the session shows, and warns once if the storage refuses it.
@@ -249,7 +262,6 @@ impl Navigation {
         self.entry.replace(Some(Entry {
             id,
             subject,
-            view: session.view(),
             has_run_of_lesson: session.has_run_of_lesson(),
             run_id,
             is_pending,

@@ -87,16 +87,16 @@ fn url(fragment: &str) -> String {
 pub struct HistoryId {
     /// The id of the run's bookmark. The entries of all views of a run share it.
     pub bookmark: String,
-    /// The view in which the entry shows that run. `None` if it is the view of the bookmark.
+    /// The view in which the entry shows that run. `None` in an entry of an earlier version.
     pub view: Option<PageView>,
 }
 
 impl HistoryId {
     /// Returns an id whose bookmark sorts after earlier ones. The random part tells apart the frames of one tab.
-    pub fn of_new_run() -> HistoryId {
+    pub fn of_new_run(view: PageView) -> HistoryId {
         HistoryId {
             bookmark: format!("{}-{}", Date::now() as u64, (Math::random() * 1e9) as u32),
-            view: None,
+            view: Some(view),
         }
     }
 
