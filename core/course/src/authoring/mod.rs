@@ -20,6 +20,7 @@ use crate::decision::Case;
 use crate::decision::situation::Situation;
 use crate::lesson::{Lesson, Mark, Question, RightAnswer, StartingPoint};
 use crate::moves::by_hand::fixed_key_moments;
+use crate::sites::{self, Site};
 use crate::typed_logs::TypedNames;
 use crate::what_if::repair::repair_all;
 
@@ -34,6 +35,8 @@ pub struct Outline {
     /// Empty if the lesson only asks a question.
     solution: Vec<Step>,
     until: Micros,
+    /// Where the servers stand. Most runs have no sites.
+    pub sites: Vec<Site>,
 }
 
 impl Outline {
@@ -99,6 +102,7 @@ impl Outline {
         Some(Outline {
             start: starting_point(original, timeline, earlier, at),
             solution,
+            sites: Vec::new(),
             until: Micros::from_millis(end.max(last + TAIL).0.div_ceil(1_000)),
         })
     }
@@ -108,7 +112,7 @@ impl Outline {
         let run = timeline.present();
         let steps = run.journal().iter().map(|(at, command)| Step { at: *at, command: command.clone() });
         let start = starting_point(original, timeline, steps.collect(), run.now());
-        Outline { start, solution: Vec::new(), until: run.now() + TAIL }
+        Outline { start, solution: Vec::new(), sites: Vec::new(), until: run.now() + TAIL }
     }
 
     /// The kinds of answers that a question about this run may have.
@@ -199,6 +203,9 @@ impl Outline {
             ("at_ms", self.start.at.as_millis_f64().to_string()),
             ("until_ms", until.clone()),
         ];
+        if !self.sites.is_empty() {
+            file.push(("sites", json(&sites::to_json(&self.sites))));
+        }
         let mut prediction = vec![("ask", json(&form.ask.trim())), ("answer", answer)];
         if !form.because.trim().is_empty() {
             prediction.push(("because", json(&form.because.trim())));

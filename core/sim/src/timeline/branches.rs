@@ -20,7 +20,7 @@ use mini_raft_protocol::time::Micros;
 use self::history::{Action, Change, History};
 use super::Timeline;
 use super::rewrite::{Moment, shared_start};
-use crate::checked_run::Deed;
+use crate::checked_run::{Deed, JournalStep};
 use crate::cluster::{Command, Event};
 
 /// Maximum number of branches, including the present one. Beyond it, the branch that was left longest ago is removed,
@@ -211,7 +211,8 @@ impl Branches {
     pub fn leave_out(&mut self, position: usize, events: &mut Vec<Event>) -> bool {
         let Some(&(at, _)) = self.timeline().journal().get(position) else { return false };
         let after = Moment::after_steps(position, at);
-        let Some((history, deed)) = self.without(position..position + 1, after) else { return false };
+        let Some(steps) = self.present.history().without(position..position + 1) else { return false };
+        let Some((history, deed)) = self.history_leaving_out(position, steps, after) else { return false };
         self.fork(Origin::Undid { from: self.current().id, deed });
         self.present.rewrite(history, after, events);
         self.undone.clear();
@@ -222,11 +223,30 @@ impl Branches {
     /// the present moment. The branch with the steps stays. If the present branch has only just begun in this way, it
     /// loses these steps too, and no new branch begins. Returns false if there are no such steps.
     pub fn leave_out_later(&mut self, positions: Range<usize>) -> bool {
-        let now = Moment::of(self.timeline().present());
-        if positions.start < now.steps() || positions.is_empty() {
+        let place = positions.start;
+        if place < self.timeline().present().done() || positions.is_empty() {
             return false;
         }
-        let Some((history, deed)) = self.without(positions, now) else { return false };
+        let Some(steps) = self.present.history().without(positions) else { return false };
+        self.go_on_with(place, steps)
+    }
+
+    /// Like [`Branches::leave_out_later`] for all future steps. The steps that a future deed has removed stay out too.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn leave_out_rest(&mut self) -> bool {
+        let place = self.timeline().present().done();
+        if place == self.timeline().journal().len() {
+            return false;
+        }
+        let mut steps = self.present.history().without_deeds_from(place);
+        steps.truncate(place);
+        self.go_on_with(place, steps)
+    }
+
+    /// Stays at the present moment, with a journal that leaves out future steps from `place` on.
+    fn go_on_with(&mut self, place: usize, steps: Vec<JournalStep>) -> bool {
+        let now = Moment::of(self.timeline().present());
+        let Some((history, deed)) = self.history_leaving_out(place, steps, now) else { return false };
         let has_just_left_out =
             self.present.history.changes.last().is_some_and(|last| last.action.leaves_out);
         let is_continued = has_just_left_out && !self.is_from_undo && self.timeline().is_at_end();
@@ -274,14 +294,14 @@ impl Branches {
         self.undone.clear();
     }
 
-    /// Returns the history after these steps are left out, and all commands that go with them. `None` if the journal
-    /// has no such steps.
-    fn without(&self, positions: Range<usize>, after: Moment) -> Option<(History, Deed)> {
+    /// Returns the history of a journal that leaves out steps from `place` on, and all the commands that it lacks.
+    fn history_leaving_out(
+        &self,
+        place: usize,
+        steps: Vec<JournalStep>,
+        after: Moment,
+    ) -> Option<(History, Deed)> {
         let mut history = self.present.history();
-        let place = positions.start;
-        let left_out = history.steps.get(positions)?;
-        let mut steps = history.without_deeds_from(place);
-        steps.retain(|step| step.is_by_person() || left_out.iter().all(|gone| gone.origin != step.origin));
         let before = Moment::of(self.timeline().present());
         history.record(Action { leaves_out: true, place, before, after }, steps);
         let deed = history.last_commands()?;

@@ -97,7 +97,7 @@ fn switch(id: BranchId, player: &mut Player) {
 
 /// Leaves out all future steps.
 fn leave_out_rest(player: &mut Player) {
-    if leave_out_later(player.run.later_steps(), player) && !player.is_playing() {
+    if change_future(player, Branches::leave_out_rest) && !player.is_playing() {
         show_left_out(&[], player);
     }
 }
@@ -107,7 +107,7 @@ fn leave_out(position: usize, player: &mut Player) {
     player.set_playing(false);
     let before = player.run.branches().current().clone();
     let is_left_out = if player.run.later_steps().contains(&position) {
-        leave_out_later(position..position + 1, player)
+        change_future(player, |branches| branches.leave_out_later(position..position + 1))
     } else {
         change_past(player, |branches, events| branches.leave_out(position, events))
     };
@@ -119,12 +119,13 @@ fn leave_out(position: usize, player: &mut Player) {
     }
 }
 
-fn leave_out_later(positions: Range<usize>, player: &mut Player) -> bool {
-    let is_left_out = player.run.edit(|branches, _| branches.leave_out_later(positions));
-    if is_left_out {
+/// Tries a change that leaves the past as it is. Returns whether it was made.
+fn change_future(player: &mut Player, change: impl FnOnce(&mut Branches) -> bool) -> bool {
+    let is_changed = player.run.edit(|branches, _| change(branches));
+    if is_changed {
         player.enter_branch(player.run.now());
     }
-    is_left_out
+    is_changed
 }
 
 /// Pauses, and tries a change that may lead to another past. Returns whether it was made.

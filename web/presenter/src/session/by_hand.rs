@@ -263,9 +263,8 @@ impl PageSession {
         plan: impl FnOnce(&Run) -> Result<Vec<Command>, Refused>,
     ) -> Result<LaterMoves, Refused> {
         let player = &mut self.player;
-        let mut past = player.run.timeline().clone();
+        let mut past = player.run.branches().draft();
         let at = player.run.now() + GAP;
-        past.give_up_future();
         let commands = plan(past.present())?;
         let steps: Vec<_> = commands.iter().map(|command| (at, command.clone())).collect();
         let is_too_big = match Made::of(&steps) {

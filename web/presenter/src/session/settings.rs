@@ -31,6 +31,8 @@ impl SettingsView {
         }
         let mut scenario = player.run.scenario.clone();
         scenario.setup.seed = player.run.seed;
+        // These steps may name a server that the new settings lack. `keep_network` puts the others back.
+        scenario.steps.retain(|step| !sets_up_network(step));
         let mut scenario = match with_settings(&scenario, typed) {
             Ok(scenario) => scenario,
             Err(refused) => {
@@ -48,26 +50,30 @@ impl SettingsView {
     }
 }
 
-/// Lets a scenario begin with the changes that the user has made to the network's settings in this run.
+fn sets_up_network(step: &Step) -> bool {
+    step.at == Micros::ZERO && matches!(step.command, Command::Network { .. })
+}
+
+/// Lets a scenario begin with the network with which this run has begun, and with the user's changes of its settings.
 fn keep_network(run: &ActiveRun, scenario: &mut Scenario) {
-    // A lecture needs its own network for its moves.
-    if run.began_by_hand {
-        return;
-    }
     let nodes = scenario.setup.nodes;
     let is_missing = |end: &Option<Target>| matches!(end, Some(Target::Node(id)) if id.0 >= nodes);
+    let original = &run.scenario;
     let mut kept: Vec<Step> = Vec::new();
-    for (at, command) in run.present().journal() {
+    for (at, command) in run.timeline().journal().iter().take_while(|(at, _)| *at <= run.now()) {
         let Command::Network { from, to, .. } = command else { continue };
-        let is_of_scenario = run.scenario.steps.iter().any(|step| step.at == *at && step.command == *command);
-        if !is_of_scenario && !is_missing(from) && !is_missing(to) {
-            kept.push(Step { at: Micros::ZERO, command: command.clone() });
+        let step = Step { at: *at, command: command.clone() };
+        // A lecture needs its own network for its moves.
+        let is_users_setting = !run.began_by_hand && !original.steps.contains(&step);
+        if (is_users_setting || sets_up_network(&step)) && !is_missing(from) && !is_missing(to) {
+            kept.push(Step { at: Micros::ZERO, ..step });
         }
     }
-    if !kept.is_empty() {
-        scenario.steps.extend(kept);
-        scenario.steps.sort_by_cached_key(|step| step.at);
-        mark_as_changed(scenario, &run.scenario);
+    if kept.iter().eq(original.steps.iter().filter(|step| sets_up_network(step))) {
+        scenario.steps.clone_from(&original.steps);
+    } else {
+        scenario.steps.splice(..0, kept);
+        mark_as_changed(scenario, original);
     }
 }
 

@@ -5,6 +5,7 @@
 //! is kept: the journal reproduces it.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use crate::checked_run::{Deed, JournalStep, StepOrigin};
 use crate::timeline::rewrite::{Moment, shared_start};
@@ -93,6 +94,14 @@ impl History {
             later.into_iter().filter(|step| !step.is_by_person() && !left_out.contains(&step.origin)),
         );
         steps
+    }
+
+    /// Returns the journal without these steps, and without the deeds after them. `None` if it has no such steps.
+    pub(super) fn without(&self, positions: Range<usize>) -> Option<Vec<JournalStep>> {
+        let mut steps = self.without_deeds_from(positions.start);
+        let left_out = self.steps.get(positions)?;
+        steps.retain(|step| step.is_by_person() || left_out.iter().all(|gone| gone.origin != step.origin));
+        Some(steps)
     }
 
     /// Returns the commands that the last action has given, or has left out.

@@ -6,7 +6,7 @@ use crate::cluster::Event;
 use crate::timeline::rewrite::Moment;
 
 impl Branches {
-    /// Whether there is something to undo before the present moment.
+    /// Whether there is something to undo: a deed before the present moment, or a step that was left out.
     pub fn can_undo(&self) -> bool {
         let has_left_out = |history: &History| history.changes.iter().any(|change| change.action.leaves_out);
         self.timeline().present().last_deed().is_some()
@@ -53,7 +53,7 @@ impl Branches {
             let from = self.current().id;
             let origin =
                 if action.leaves_out { Origin::Did { from, deed } } else { Origin::Undid { from, deed } };
-            self.make_disposable(origin);
+            self.fork_unless_disposable(origin);
             self.present.rewrite(history, action.before, events);
         }
         self.undone.push(undone);
@@ -76,7 +76,7 @@ impl Branches {
             let from = self.current().id;
             let origin =
                 if action.leaves_out { Origin::Undid { from, deed } } else { Origin::Did { from, deed } };
-            self.make_disposable(origin);
+            self.fork_unless_disposable(origin);
             // From the action on, the events are new to the caller.
             self.present.timeline.go_to(action.before, events);
             self.present.timeline.forget_later_moments();
@@ -106,7 +106,7 @@ impl Branches {
     }
 
     /// Goes on in a copy of the present branch, unless nothing is lost with it.
-    fn make_disposable(&mut self, origin: Origin) {
+    fn fork_unless_disposable(&mut self, origin: Origin) {
         if !self.is_disposable() {
             self.fork(origin);
             self.is_from_undo = true;

@@ -74,10 +74,13 @@ fn moment(run: &ActiveRun, at: Micros) -> String {
 
 fn outline(run: &ActiveRun, form: &LessonForm) -> Option<Outline> {
     if run.is_recording() {
-        None
-    } else if form.only_asks {
-        Some(Outline::of_moment(&run.scenario, run.timeline()))
-    } else {
-        Outline::of_run(&run.scenario, run.timeline())
+        return None;
     }
+    let mut outline = if form.only_asks {
+        Outline::of_moment(&run.scenario, run.timeline())
+    } else {
+        Outline::of_run(&run.scenario, run.timeline())?
+    };
+    outline.sites.clone_from(&run.sites);
+    Some(outline)
 }

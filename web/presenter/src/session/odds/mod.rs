@@ -6,7 +6,7 @@ use mini_raft_core::odds::{Awaited, commands_of_future};
 use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::{BranchId, Timeline};
+use mini_raft_core::timeline::Timeline;
 use mini_raft_sim::servers::running;
 
 pub use self::worker_protocol::{FUTURES, Futures, simulate_futures};
@@ -26,9 +26,8 @@ const SPAN_MAX: Micros = Micros::from_millis(30_000);
 #[derive(Default)]
 pub struct OddsState {
     futures: Option<Futures>,
-    /// The run at the moment of the request, and its branch. Futures are opened from there, even if the user has moved
-    /// on.
-    origin: Option<(Timeline, BranchId)>,
+    /// The run at the moment of the request. Futures are opened from there, even if the user has moved on.
+    origin: Option<Timeline>,
 }
 
 impl OddsState {
@@ -85,8 +84,7 @@ impl OddsState {
         // Everything at the present moment must happen before its futures begin.
         player.go_to(player.run.now());
         let run = &player.run;
-        let mut past = run.timeline().clone();
-        past.give_up_future();
+        let past = run.branches().draft();
         let mut scenario = scenario_of(&run.scenario, &past);
         // The worker needs no expectations, no key moments, and no time after the last step.
         scenario.expect.clear();
@@ -102,14 +100,16 @@ impl OddsState {
             error: String::new(),
         };
         outbox.worker_task = Some(WorkerTask::Start(request(&scenario, &futures)));
-        *self = OddsState { futures: Some(futures), origin: Some((past, run.branches().current().id)) };
+        *self = OddsState { futures: Some(futures), origin: Some(past) };
     }
 
     /// Plays the future with this seed, from the moment for which the odds were asked.
     fn open_future(&self, seed: u64, player: &mut Player) {
-        let Some((past, branch)) = self.origin.clone() else { return };
+        let Some(past) = self.origin.clone() else { return };
         player.set_playing(false);
         let commands = commands_of_future(past.present().world(), seed);
+        // Undo returns to the branch that is on the screen now.
+        let branch = player.run.branches().current().id;
         let left = player.run.timeline().clone();
         match player.run.edit(|branches, events| branches.act_in(past, branch, &commands, events)) {
             Ok(()) => {

@@ -179,6 +179,11 @@ impl EventHistory {
         }
     }
 
+    /// Adds an event after the present moment to the summary.
+    pub(super) fn summarize(&mut self, event: &Event) {
+        self.summary.observe(event);
+    }
+
     /// Removes the summaries of deleted branches.
     pub(super) fn retain(&mut self, is_kept: impl Fn(BranchId) -> bool) {
         self.other_branches.retain(|(branch, _)| is_kept(*branch));

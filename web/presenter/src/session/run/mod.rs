@@ -319,6 +319,9 @@ impl ActiveRun {
         self.forget_deleted_branches();
         self.pending.clear();
         self.replay_from(first);
+        if first != u64::MAX && !self.timeline().is_at_end() {
+            self.summarize_future();
+        }
     }
 
     /// Deletes a branch, unless it is the present one.
@@ -336,6 +339,19 @@ impl ActiveRun {
     pub(super) fn backfill(&mut self) {
         if let Some(first) = self.history.backfill_from() {
             self.replay_from(first);
+        }
+    }
+
+    /// Completes the summary of a new branch that has later actions of the user. It ends with the last of them.
+    fn summarize_future(&mut self) {
+        let timeline = self.timeline();
+        let Some(last) = timeline.at(timeline.end()).last_deed() else { return };
+        let mut future = self.present().clone();
+        let mut events = Vec::new();
+        while future.journal().len() < last.place + last.commands.len() && future.step(&mut events) {
+            for event in events.drain(..) {
+                self.history.summarize(&event);
+            }
         }
     }
 

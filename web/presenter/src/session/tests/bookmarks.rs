@@ -25,13 +25,7 @@ pub(super) fn reloaded(before: &mut PageSession) -> PageSession {
     after
 }
 
-fn assert_same(before: &PageSession, after: &PageSession) {
-    assert_same_so_far(before, after);
-    assert_eq!(before.run().branch_milestones(), after.run().branch_milestones());
-}
-
-/// Leaves out the later marks of the timeline. After a Redo of several moves, they appear only when these are played.
-pub(super) fn assert_same_so_far(before: &PageSession, after: &PageSession) {
+pub(super) fn assert_same(before: &PageSession, after: &PageSession) {
     let state = |session: &PageSession| {
         let last_event = session.past().events.back().cloned();
         (
@@ -46,24 +40,18 @@ pub(super) fn assert_same_so_far(before: &PageSession, after: &PageSession) {
     assert_eq!(state(before), state(after));
     let screen = |it: &PageSession| (it.view(), it.stage().nodes, log_view(it, 12).rows, by_hand_view(it));
     assert_eq!(screen(before), screen(after));
-    let milestones = |it: &PageSession| {
-        let run = it.run();
-        Vec::from_iter(
-            run.branch_milestones().iter().take_while(|event| event.seq < run.event_count()).cloned(),
-        )
-    };
-    assert_eq!(milestones(before), milestones(after));
+    assert_eq!(before.run().branch_milestones(), after.run().branch_milestones());
     assert_eq!((before.page(), before.progress()), (after.page(), after.progress()));
 }
 
 /// Asserts that a reload changes neither the present nor what Undo and Redo do.
 fn assert_survives_reload(before: &mut PageSession) {
     let mut after = reloaded(before);
-    assert_same_so_far(before, &after);
+    assert_same(before, &after);
     for msg in [BranchMsg::Undo, BranchMsg::Redo] {
         before.update(msg.clone());
         after.update(msg);
-        assert_same_so_far(before, &after);
+        assert_same(before, &after);
     }
 }
 

@@ -1,5 +1,6 @@
 //! Links, lessons and a start with other settings keep what is on the screen.
 
+use mini_raft_core::lesson::Lesson;
 use mini_raft_course::authoring::LessonForm;
 
 use super::bookmarks::reloaded;
@@ -42,6 +43,11 @@ fn a_link_from_a_changed_answer_keeps_its_sites() {
     friend.update(LibraryMsg::Restart { seed: 7 });
     assert_eq!(friend.player.stage.sites, sites);
 
+    let goal = r#"{ "leader": true }"#.to_owned();
+    let (text, _) = lesson_draft(session.run(), &LessonForm { goal, ..LessonForm::sample() });
+    let lesson = Lesson::from_json(&text).expect("it has no mistakes");
+    assert_eq!(lesson.guide.sites, sites);
+
     let damaged = at_link(&link.replace("sites=1.", "sites=1.A"));
     assert!(damaged.notice().title.contains("sites: "), "{:?}", damaged.notice());
 }
@@ -64,11 +70,11 @@ fn a_start_with_other_settings_keeps_the_breakpoints_and_the_network() {
     let (mut session, _) = led();
     let breakpoints = vec![Breakpoint { when: BreakCondition::StepsDown, node: Some(1), on: true }];
     session.update(PlaybackMsg::SetBreakpoints(breakpoints.clone()));
-    for (link, loss) in [(None, 0.1), (Some((0, 1)), 0.5), (Some((0, 4)), 0.9)] {
+    for (link, loss) in [(None, 0.1), (Some((0, 1)), 0.5), (Some((0, 4)), 0.1)] {
         let update = NetworkUpdate { link, loss: Some(loss), ..NetworkUpdate::default() };
         act(&mut session, ClusterMsg::Network(update));
     }
-    for nodes in [3, 4] {
+    for nodes in [7, 3, 4] {
         let mut values = session.settings.values.clone();
         values[0] = nodes.to_string();
         session.update(Msg::ApplySettings(values));

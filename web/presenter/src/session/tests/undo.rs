@@ -1,6 +1,6 @@
 //! Undo returns to what was there, although an action also changes other steps of the journal.
 
-use super::bookmarks::reloaded;
+use super::bookmarks::{assert_same, reloaded};
 use super::experiments::act;
 use super::first_minute::after;
 use super::visitor::{leader, run_for};
@@ -129,4 +129,42 @@ fn a_refused_request_neither_waits_nor_cancels_retries() {
     session.update(ClusterMsg::Request { op: Op::Get { key: "n".into() }, to: Some(8), once: false });
     assert!(session.refusal().is_some());
     assert_eq!(session.run().branches().save(), before);
+}
+
+#[test]
+fn a_future_from_before_the_split_retries_the_write() {
+    let mut session = after(12.0);
+    act(&mut session, set("city", "Oslo"));
+    let sent = journal(&session);
+    run_for(&mut session, 10);
+    let at_us = session.now().0 - 1;
+    let split = ClusterMsg::Partition(small_side(session.world()));
+    for msg in
+        [Msg::from(split), PlaybackMsg::Seek { at_us }.into(), OddsMsg::Start.into(), OddsMsg::Open(1).into()]
+    {
+        act(&mut session, msg);
+    }
+    assert!(journal(&session).starts_with(&sent));
+}
+
+#[test]
+fn leaving_out_all_does_not_resume_the_scripted_client() {
+    let mut session = after(12.0);
+    act(&mut session, ClusterMsg::Crash(0));
+    act(&mut session, PlaybackMsg::StepBack);
+    act(&mut session, BranchMsg::LeaveOutRest);
+    assert!(session.run().later_steps().is_empty());
+}
+
+#[test]
+fn the_timeline_marks_the_later_actions_of_a_new_branch() {
+    let mut session = at_link("#s=default&t=320000");
+    for node in 0..3 {
+        act(&mut session, ClusterMsg::Crash(node));
+        run_for(&mut session, 500);
+    }
+    act(&mut session, PlaybackMsg::Seek { at_us: 0 });
+    act(&mut session, BranchMsg::LeaveOut(2));
+    assert_eq!(journal(&session).len(), 2);
+    assert_same(&reloaded(&mut session), &session);
 }

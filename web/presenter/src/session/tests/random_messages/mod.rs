@@ -16,7 +16,7 @@ use serde_json::Value;
 
 use self::draw::Draw;
 use self::model::{Model, State};
-use super::bookmarks::{assert_same_so_far, reloaded};
+use super::bookmarks::{assert_same, reloaded};
 use super::*;
 use crate::msg::{BranchMsg, ShareMsg};
 use crate::panels;
@@ -84,7 +84,7 @@ fn visit(seed: u64, turns: &mut Vec<String>) {
                 assert_eq!(stage(&after), stage(&session), "a reload shows another stage");
                 // A lesson whose run has left the screen is not part of the bookmark.
                 if session.course.open().is_none() || session.shows_lesson() {
-                    assert_same_so_far(&session, &after);
+                    assert_same(&session, &after);
                 }
                 session = after;
             }

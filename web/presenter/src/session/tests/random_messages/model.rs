@@ -43,6 +43,8 @@ struct Action {
     before: State,
     /// Undo takes the action back once so many steps are done.
     past_from: usize,
+    /// Whether it was taken at the moment that was on the screen.
+    is_at_present: bool,
 }
 
 #[derive(Default)]
@@ -75,8 +77,14 @@ impl Model {
             }
             _ if !is_changed => {}
             Some(Msg::Branch(BranchMsg::Switch(_))) => self.undone.clear(),
-            Some(Msg::Branch(BranchMsg::LeaveOut(_) | BranchMsg::LeaveOutRest)) => {
-                self.act(before, &after, 0)
+            Some(Msg::Branch(BranchMsg::LeaveOut(_))) => self.act(before, &after, 0),
+            Some(Msg::Branch(BranchMsg::LeaveOutRest)) => {
+                assert_eq!(
+                    (after.place(), after.journal.len()),
+                    (before.place(), before.done),
+                    "steps are left"
+                );
+                self.act(before, &after, 0);
             }
             Some(Msg::Cluster(_) | Msg::MenuKey { .. } | Msg::ByHand(_) | Msg::Playback(_)) if is_lecture => {
                 assert_eq!(session.refused_move(), None, "a refused move has changed the run");
@@ -85,8 +93,16 @@ impl Model {
                 self.act(before, &after, place + 1);
             }
             Some(Msg::Cluster(_) | Msg::MenuKey { .. }) => self.act(before.clone(), &after, before.done + 1),
-            // A future continues the branch whose odds were asked, and a lesson takes steps of its own.
-            Some(Msg::Odds(OddsMsg::Open(_))) => *self = Model::default(),
+            Some(Msg::Odds(OddsMsg::Open(_))) => {
+                let shared =
+                    before.journal.iter().zip(&after.journal).take_while(|(old, new)| old == new).count();
+                let deed = session.run().present().last_deed().expect("a future begins with a deed");
+                self.push(
+                    Action { before, past_from: shared.min(deed.place) + 1, is_at_present: false },
+                    &after,
+                );
+            }
+            // A lesson takes steps of its own.
             None | Some(Msg::Course(_)) if session.shows_lesson() => *self = Model::default(),
             _ => panic!("this is not an action, but it has changed the journal"),
         }
@@ -97,8 +113,12 @@ impl Model {
     }
 
     fn act(&mut self, before: State, after: &State, past_from: usize) {
-        let mut actions = self.actions_of(&before);
-        actions.push(Action { before, past_from });
+        self.push(Action { before, past_from, is_at_present: true }, after);
+    }
+
+    fn push(&mut self, action: Action, after: &State) {
+        let mut actions = self.actions_of(&action.before);
+        actions.push(action);
         self.actions.insert(after.branch, actions);
         self.undone.clear();
     }
@@ -109,7 +129,7 @@ impl Model {
         if let Some(last) = last {
             assert_eq!(after.journal, actions[last].before.journal, "Undo has led to another journal");
             // A lecture goes to the end of a move.
-            if !is_lecture {
+            if !is_lecture && actions[last].is_at_present {
                 assert_eq!(after.place(), actions[last].before.place(), "Undo has led to another moment");
             }
         } else if after.branch == before.branch && after.journal == before.journal {
