@@ -8,7 +8,7 @@ use mini_raft_protocol::{Configuration, EntryId, Fact, Index, NodeId, RoleName, 
 use super::predecessors::Predecessors;
 use super::property::Property;
 use super::report::EventViolations;
-use super::server::{KnownServer, KnownServers};
+use super::server::KnownServers;
 use crate::cluster::event::{Event, EventKind, SnapshotOrigin};
 
 /// The entries that leaders have committed.
@@ -20,28 +20,43 @@ pub(super) struct Commits {
     configuration: Arc<Configuration>,
     /// The configuration in use on each server, and the one before it.
     in_use: BTreeMap<NodeId, [Arc<Configuration>; 2]>,
-    /// The last entry committed in each term.
+    /// The last entry of each leader when it was elected, or first seen. It stays here when the leadership ends.
+    leaders: BTreeMap<(Term, NodeId), EntryId>,
+    /// The last given entry that every possible leader has. It must stay like a committed one.
+    safe_from_start: EntryId,
+    /// The last entry committed in each term. Term 0 has `safe_from_start`.
     by_term: BTreeMap<Term, EntryId>,
     /// The last entry committed in any term.
     committed: EntryId,
 }
 
-/// The number of terms whose commits are remembered. No leader of an older term can be elected any more.
+/// The number of terms whose leaders and commits are remembered. No leader of an older term can be elected any more.
 const TERMS_REMEMBERED: usize = 256;
 
 impl Commits {
-    pub(super) fn new(configuration: Configuration) -> Commits {
+    pub(super) fn new(configuration: Configuration, safe_from_start: EntryId) -> Commits {
+        let mut by_term = BTreeMap::new();
+        if safe_from_start != EntryId::ZERO {
+            by_term.insert(Term::ZERO, safe_from_start);
+        }
         Commits {
             configuration: Arc::new(configuration),
             in_use: BTreeMap::new(),
-            by_term: BTreeMap::new(),
-            committed: EntryId::ZERO,
+            leaders: BTreeMap::new(),
+            safe_from_start,
+            by_term,
+            committed: safe_from_start,
         }
     }
 
     /// Returns the last committed entry. The log that ends with it is the committed log.
     pub(super) fn committed(&self) -> EntryId {
         self.committed
+    }
+
+    /// Returns whether the committed log has only the given entries that were safe from the start.
+    pub(super) fn are_all_given(&self) -> bool {
+        self.committed == self.safe_from_start
     }
 
     /// Returns the index up to which the log that ends with `log_end` was committed in this term or before.
@@ -64,7 +79,8 @@ impl Commits {
         let server = servers.get(node);
         match &event.kind {
             EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, term, .. }) => {
-                self.check_new_leader(node, *term, server.log_end, predecessors, report)
+                self.check_new_leader(node, *term, server.log_end, predecessors, report);
+                self.record_leader(node, *term, server.log_end);
             }
             EventKind::Fact(Fact::ConfigurationInUse { configuration, .. }) => {
                 let before = self.in_use.get(&node).map_or(&self.configuration, |[now, _]| now).clone();
@@ -74,14 +90,18 @@ impl Commits {
             EventKind::Sight { node: sight, .. } => {
                 let (_, in_use) = &sight.configuration;
                 self.in_use.insert(node, [in_use.clone(), in_use.clone()]);
+                if sight.role == RoleName::Leader {
+                    self.record_leader(node, sight.hard_state.current_term, sight.last_log());
+                }
             }
             EventKind::Crash { .. } => {
                 self.in_use.remove(&node);
             }
             EventKind::Commit { index } => {
                 check_monotonic(node, "committed", server.commit_index, *index, report);
-                if server.leads(event.term) {
-                    self.check_commit(node, server, *index, servers, predecessors, report);
+                // The present role does not tell: a leader that commits its own removal has already stepped down.
+                if self.leaders.contains_key(&(event.term, node)) {
+                    self.check_commit(node, event.term, *index, servers, predecessors, report);
                 }
             }
             EventKind::Apply { entry, .. } => check_apply(node, server.last_applied, entry.index, report),
@@ -90,6 +110,13 @@ impl Commits {
                 check_monotonic(node, "applied", server.last_applied, index, report);
             }
             _ => {}
+        }
+    }
+
+    fn record_leader(&mut self, leader: NodeId, term: Term, log_end: EntryId) {
+        self.leaders.insert((term, leader), log_end);
+        if self.leaders.len() > TERMS_REMEMBERED {
+            self.leaders.pop_first();
         }
     }
 
@@ -121,13 +148,13 @@ impl Commits {
     fn check_commit(
         &mut self,
         leader: NodeId,
-        server: &KnownServer,
+        term: Term,
         index: Index,
         servers: &KnownServers,
         predecessors: &Predecessors,
         report: &mut EventViolations<'_>,
     ) {
-        let term = server.role_term;
+        let server = servers.get(leader);
         let Some(entry) = predecessors.at(server.log_end, index) else {
             let detail = format!("{leader} commits index {index}; its log ends with {}.", server.log_end);
             report.broken(Property::Durability, detail, [index], [leader]);
@@ -138,13 +165,10 @@ impl Commits {
             self.check_on_majority(leader, entry, servers, predecessors, report);
         }
         // A leader of a later term must have the entry too, even if it was elected before the old leader commits.
-        for (id, other) in servers.iter() {
-            if other.role == RoleName::Leader
-                && other.role_term > term
-                && !predecessors.contains(other.log_end, entry)
-            {
-                let common = predecessors.common(other.log_end, entry);
-                report_incomplete_leader(id, other.role_term, term, entry, common, report);
+        for (&(later, successor), &log_end) in self.leaders.range((term.next(), NodeId(0))..) {
+            if !predecessors.contains(log_end, entry) {
+                let common = predecessors.common(log_end, entry);
+                report_incomplete_leader(successor, later, term, entry, common, report);
             }
         }
         self.by_term.insert(term, entry);
@@ -205,9 +229,14 @@ fn report_incomplete_leader(
     } else {
         format!("the entries from {first} on to {committed}")
     };
+    let reason = if earlier == Term::ZERO {
+        "safe from the start".to_owned()
+    } else {
+        format!("committed in term {earlier}")
+    };
     report.broken(
         Property::LeaderCompleteness,
-        format!("{leader} leads term {term} without {missing}, committed in term {earlier}."),
+        format!("{leader} leads term {term} without {missing}, {reason}."),
         [first, committed.index],
         [leader],
     );
@@ -238,6 +267,7 @@ fn check_apply(node: NodeId, before: Index, index: Index, report: &mut EventViol
 #[cfg(test)]
 mod tests {
     use super::super::history::History;
+    use crate::cluster::Initial;
 
     /// Returns a history in which node-0 leads term 1, and has committed index 1 with node-1.
     fn committed_once() -> History {
@@ -275,6 +305,63 @@ mod tests {
 
         let mut history = History::new();
         history.leads(0, 1).stores(0, &[(1, 1)]).stores(1, &[(1, 1)]).leads(1, 2).commits(0, 1);
+        assert_eq!(history.broken(), [""; 0]);
+    }
+
+    #[test]
+    fn a_later_leader_must_have_the_entry_even_if_it_no_longer_leads() {
+        let endings: [fn(&mut History) -> &mut History; 3] = [
+            |history| history.crashes(2),
+            |history| history.crashes(2).wipes(2),
+            |history| history.follows(2, 3),
+        ];
+        for end in endings {
+            let mut history = History::new();
+            history.leads(0, 1).stores(0, &[(1, 1)]).stores(1, &[(1, 1)]).leads(2, 2);
+            end(&mut history).commits(0, 1);
+            assert_eq!(history.details(), ["node-2 leads term 2 without 1@1, committed in term 1."]);
+        }
+    }
+
+    #[test]
+    fn the_commit_with_which_a_leader_steps_down_is_checked() {
+        let mut history = History::new();
+        history.leads(0, 1).stores(0, &[(1, 1)]).follows(0, 1).commits(0, 1).leads(1, 2);
+        assert_eq!(history.broken(), ["durability", "leader-completeness"]);
+    }
+
+    /// Entry 2 is on two of three disks, but entry 3 is only on one.
+    #[test]
+    fn given_entries_must_stay_if_they_are_safe() {
+        let mut history = History::starting_with(Initial::of_terms(&[vec![1, 1, 1], vec![1, 1], vec![1]]));
+        history.leads(1, 2).in_term(0, 2).truncates(0, 3).syncs(0, (1, 2));
+        assert_eq!(history.broken(), [""; 0]);
+        history.leads(2, 3).in_term(0, 3).truncates(0, 2).syncs(0, (1, 1));
+        assert_eq!(
+            history.details(),
+            [
+                "node-2 leads term 3 without 2@1, safe from the start.",
+                "node-0 had entries up to 2 on its disk, safe from the start, and has them up to 1 now."
+            ]
+        );
+    }
+
+    /// A late message can bring a wiped server entries that all servers had compacted.
+    #[test]
+    fn a_wiped_server_may_store_the_entries_of_any_old_term() {
+        let mut history = committed_once();
+        history.stores(2, &[(1, 1)]);
+        for term in [2, 3] {
+            history.leads(0, term);
+            for node in 0..3 {
+                history.in_term(node, term).stores(node, &[(term, term)]);
+            }
+            history.commits(0, term);
+        }
+        for node in [0, 1, 2, 0, 1, 2] {
+            history.compacts(node, (3, 3));
+        }
+        history.crashes(2).wipes(2).stores(2, &[(1, 1)]).installs(2, (3, 3)).acknowledges_snapshot(2, 0, 1);
         assert_eq!(history.broken(), [""; 0]);
     }
 

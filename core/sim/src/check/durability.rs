@@ -98,7 +98,7 @@ impl DurabilityCheck {
                     *last,
                     cuts.map(|cuts| cuts.kept),
                     predecessors,
-                    commits.committed(),
+                    commits,
                     report,
                 );
                 // Once the disk has caught up with the truncations in memory, they excuse no further loss.
@@ -218,18 +218,22 @@ fn check_committed_kept(
     last: EntryId,
     kept: Option<Index>,
     predecessors: &Predecessors,
-    committed: EntryId,
+    commits: &Commits,
     report: &mut EventViolations<'_>,
 ) {
+    let committed = commits.committed();
     let before = predecessors.common(server.disk_end, committed);
     let before = kept.map_or(before, |kept| kept.min(before));
     let after = predecessors.common(last, committed);
     if after < before {
+        let had = if commits.are_all_given() {
+            format!("entries up to {before} on its disk, safe from the start")
+        } else {
+            format!("committed entries up to {before} on its disk")
+        };
         report.broken(
             Property::Durability,
-            format!(
-                "{node} had committed entries up to {before} on its disk, and has them up to {after} now."
-            ),
+            format!("{node} had {had}, and has them up to {after} now."),
             [after.next(), before],
             [node],
         );

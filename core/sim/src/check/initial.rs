@@ -76,10 +76,8 @@ pub(super) fn events(initial: &Initial) -> Vec<Event> {
 /// that the key is missing.
 ///
 /// The first commit decides which of the given entries stay, and no client gets an answer before it. Those that every
-/// possible leader has always stay.
-pub(super) fn first_values(setup: &Setup) -> BTreeMap<Arc<str>, Vec<Option<Arc<str>>>> {
-    let initial = &setup.initial;
-    let safe = last_safe_entry(setup);
+/// possible leader has, up to `safe`, always stay.
+pub(super) fn first_values(initial: &Initial, safe: EntryId) -> BTreeMap<Arc<str>, Vec<Option<Arc<str>>>> {
     let mut values: BTreeMap<Arc<str>, Vec<Option<Arc<str>>>> = BTreeMap::new();
     let holders = initial.disks.iter().filter(|(_, disk)| safe == EntryId::ZERO || disk.get(safe).is_some());
     for (position, (node, _)) in holders.enumerate() {
@@ -99,7 +97,7 @@ pub(super) fn first_values(setup: &Setup) -> BTreeMap<Arc<str>, Vec<Option<Arc<s
 }
 
 /// Returns the last given entry that is safe by the rules of Raft. [`EntryId::ZERO`] if there is none.
-fn last_safe_entry(setup: &Setup) -> EntryId {
+pub(super) fn last_safe_entry(setup: &Setup) -> EntryId {
     if setup.initial.is_empty() {
         return EntryId::ZERO;
     }

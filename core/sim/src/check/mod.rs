@@ -75,15 +75,16 @@ impl Checks {
     /// Creates the checks for a world that has not started. They know the entries and votes of [`Setup::initial`].
     pub fn new(setup: &Setup) -> Checks {
         let configuration = Configuration::of_size(setup.nodes);
+        let safe = initial::last_safe_entry(setup);
         let mut checks = Checks {
             servers: KnownServers::new(&configuration),
             predecessors: Predecessors::default(),
             earlier_elections: EarlierElections::new(setup),
             elections: Elections::default(),
-            commits: Commits::new(configuration),
+            commits: Commits::new(configuration, safe),
             durability: DurabilityCheck::default(),
             states: States::default(),
-            histories: Histories::starting_with(initial::first_values(setup)),
+            histories: Histories::starting_with(initial::first_values(&setup.initial, safe)),
             reports: Reports::default(),
         };
         for event in initial::events(&setup.initial) {
@@ -167,13 +168,14 @@ impl Checks {
         self.histories.undecided()
     }
 
-    /// Forgets what all servers have compacted, since no server will start again before it. Entries far behind the last
+    /// Forgets what all servers have compacted, since servers start again from their snapshots. Entries far behind the last
     /// committed one are also forgotten: a server that was down for so long gets a snapshot.
+    ///
+    /// The start of each term stays known, because a late message can bring any old entry to a wiped server.
     fn forget_compacted(&mut self) {
         let committed = self.commits.committed();
         let compacted = self.servers.compacted(committed, &self.predecessors);
-        self.predecessors.forget_before(compacted);
-        let remembered = compacted.index.max(Index(committed.index.0.saturating_sub(ENTRIES_REMEMBERED)));
+        let remembered = compacted.max(Index(committed.index.0.saturating_sub(ENTRIES_REMEMBERED)));
         self.predecessors.forget_contents_before(remembered);
         self.states.forget_before(remembered);
     }

@@ -101,7 +101,7 @@ impl Predecessors {
     }
 
     /// Returns the entry at `index` in the log that ends with `end`; `None` if the log is shorter, or the entry is
-    /// forgotten.
+    /// unknown.
     pub(super) fn at(&self, mut end: EntryId, index: Index) -> Option<EntryId> {
         while index <= end.index {
             if index == end.index {
@@ -148,11 +148,6 @@ impl Predecessors {
             }
         }
         a.index.min(b.index)
-    }
-
-    /// Forgets the terms before this entry, which all logs have in common.
-    pub(super) fn forget_before(&mut self, compacted: EntryId) {
-        self.terms = self.terms.split_off(&compacted.term);
     }
 
     /// Forgets the contents of the entries before this index, but not their terms.
@@ -254,13 +249,5 @@ mod tests {
         let other_content = Entry { payload: Payload::Command([1][..].into()), ..noop(3, 4) };
         assert_eq!(predecessors.add(EntryId::new(3, 3), &other_content), Err(Mismatch::Content));
         assert_eq!(predecessors.add(EntryId::new(3, 3), &noop(3, 4)), Ok(()));
-    }
-
-    #[test]
-    fn what_lies_before_the_snapshots_is_forgotten() {
-        let mut predecessors = three_branches();
-        predecessors.forget_before(EntryId::new(3, 4));
-        assert_eq!(predecessors.terms.keys().copied().collect::<Vec<_>>(), [Term(3)]);
-        assert!(predecessors.contains(EntryId::new(3, 4), EntryId::new(3, 3)));
     }
 }

@@ -55,10 +55,6 @@ impl KnownServers {
         self.by_id.get(&id).unwrap_or(&KnownServer::EMPTY)
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = (NodeId, &KnownServer)> {
-        self.by_id.iter().map(|(id, server)| (*id, server))
-    }
-
     /// Returns whether a server has this entry on its disk, or had it on a disk that was wiped. A server that was never
     /// seen may have any entry.
     pub(super) fn may_have_stored(&self, id: NodeId, entry: EntryId, predecessors: &Predecessors) -> bool {
@@ -68,15 +64,14 @@ impl KnownServers {
             || predecessors.contains(server.wiped_end, entry)
     }
 
-    /// Returns the last entry that every server has compacted, and that the log on each disk has in common with the
-    /// committed log. No server will ever go back before it.
-    pub(super) fn compacted(&self, committed: EntryId, predecessors: &Predecessors) -> EntryId {
+    /// Returns the last index that every server has compacted, and that the log on each disk has in common with the
+    /// committed log.
+    pub(super) fn compacted(&self, committed: EntryId, predecessors: &Predecessors) -> Index {
         let compacted_by_each = self.by_id.values().map(|server| {
             let committed_on_disk = predecessors.common(server.disk_end, committed);
             server.older_snapshot_index.min(committed_on_disk)
         });
-        let index = compacted_by_each.min().unwrap_or(Index::ZERO);
-        predecessors.at(committed, index).unwrap_or(EntryId::ZERO)
+        compacted_by_each.min().unwrap_or(Index::ZERO)
     }
 
     /// Updates the known state with an event.
