@@ -302,9 +302,12 @@ impl World {
         let Some(flight) = self.flights.get(&message) else {
             return;
         };
+        // A copy draws no loss of its own, but it cannot cross a link that loses everything.
+        let is_lost = self.network.loses_all(&flight.from, &flight.to);
+        let half_way = self.now + Micros(flight.copy_latency.0 / 2);
         let copy = Flight {
             arrives_at: self.now + flight.copy_latency,
-            lost: None,
+            lost: is_lost.then_some((half_way, DropReason::Lost)),
             held_at: None,
             slot: None,
             ..flight.clone()

@@ -300,6 +300,16 @@ impl Network {
         }
     }
 
+    /// Returns whether the loss from one endpoint to another is 100 %.
+    pub(super) fn loses_all(&self, from: &Endpoint, to: &Endpoint) -> bool {
+        match (from, to) {
+            (Endpoint::Node(from), Endpoint::Node(to)) => {
+                self.link(*from, *to).is_some_and(|link| link.loss >= 1.0)
+            }
+            _ => self.default.loss >= 1.0,
+        }
+    }
+
     /// Counts a new message on its link. Returns whether there is room for it.
     pub(super) fn add_load(&mut self, flight: &Flight) -> bool {
         self.load(&flight.from, &flight.to).add_load(flight.bytes)

@@ -34,6 +34,16 @@ fn an_expectation_is_judged_at_its_time() {
     assert!(report.leader.is_some() && report.term >= Term(1));
 }
 
+#[test]
+fn a_total_loss_loses_duplicates_too() {
+    let by_network = r#""network":{"loss":1,"duplicate":1}"#;
+    let by_command = r#""network":{"loss":1},"steps":[{"at_ms":0,"do":"duplicate","count":9}]"#;
+    for fields in [by_network, by_command] {
+        let expect = r#""expect":[{"event":{"ev":"send"}},{"not":{"event":{"ev":"deliver"}}}]"#;
+        assert_eq!(played(&scenario(&format!("{fields},{expect}"))).failures(), [""; 0]);
+    }
+}
+
 /// A scenario produces its trace, and another scenario does not.
 #[test]
 fn a_trace_matches_only_its_own_scenario() {
@@ -170,6 +180,7 @@ fn every_fact_of_the_library_cites_a_section_that_exists() {
         "thesis 6.4.1",
         "thesis 9.6",
         "thesis 10.2.2",
+        "beyond the paper",
     ];
     // Parts of the figures.
     let parts = ["Leaders", "RequestVote ", "AppendEntries ", "rule ", "rules "];
