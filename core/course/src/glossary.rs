@@ -176,7 +176,7 @@ pub const GLOSSARY: &[Definition] = &[
     term(
         "commit",
         &["commit", "commits", "committed", "committing", "uncommitted"],
-        "A committed entry is final. When a majority has stored an entry from the leader's own term, the leader commits it and all earlier entries.",
+        "A committed entry is final. When the leader knows that a majority has stored an entry from its own term, it commits it and all earlier entries.",
     ),
     term(
         "apply",

@@ -30,7 +30,7 @@ pub fn Ending() -> impl IntoView {
 fn essential_takeaways() -> impl IntoView {
     let takeaways = [
         t!("A majority elects the leader, and each term has at most one."),
-        t!("A leader commits an entry of its own term once a majority has it on disk."),
+        t!("A leader commits an entry of its own term when it knows that a majority has it on disk."),
         t!("Voters compare logs, so every new leader has all committed entries."),
         t!("A minority commits nothing. Without a majority, the cluster stops, but stays correct."),
     ];

@@ -58,7 +58,8 @@ pub const TRY: &[Phrase] = &[
     ),
     phrase!(
         "Send a request with the form below the logs. Its entry goes into the leader's log, and then into the \
-         other logs. When a majority has it on disk, it is committed, and each server applies it."
+         other logs. The leader commits it when it knows that a majority has it on disk. Then each server \
+         applies it."
     ),
     phrase!("Restart the server that is down: it keeps what was on its disk, and catches up."),
     phrase!(
@@ -103,7 +104,7 @@ pub const LEGEND: &[(Phrase, Phrase)] = &[
     ),
     (phrase!("Red frames"), phrase!("two things that contradict each other")),
     (phrase!("Small boxes"), phrase!("AppendEntries, a box for each entry")),
-    (phrase!("Diamond"), phrase!("RequestVote; hollow: a pre-vote, which changes nothing")),
+    (phrase!("Diamond"), phrase!("RequestVote; hollow: a pre-vote, which starts no new term")),
     (phrase!("Tick, cross"), phrase!("granted or accepted; refused")),
     (
         phrase!("Entry of a log"),
