@@ -4,10 +4,10 @@
 //! reproduces the same future.
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Index, Term};
+use mini_raft_protocol::{EntryId, Index, Term};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Event, EventKind, World};
-use mini_raft_sim::servers::{reaches, voting_node};
+use mini_raft_sim::servers::{is_overruled, reaches, voting_node};
 
 use crate::moves::by_hand::END_WAITING;
 
@@ -49,7 +49,7 @@ pub struct Future {
     pub led_for: Micros,
     /// The time until the entry was committed; `None` if it never was.
     pub committed_after: Option<Micros>,
-    /// Whether another entry was committed at its index.
+    /// Whether other entries were committed that rule it out.
     pub is_lost: bool,
     /// Whether a check found a violation.
     pub is_broken: bool,
@@ -59,8 +59,7 @@ impl Awaited {
     /// Returns the last entry of the leader's log if it is not committed yet, and otherwise the next entry, whatever it
     /// will be.
     pub fn next(world: &World) -> Awaited {
-        let nodes = world.machines().iter().filter_map(|machine| machine.node());
-        let committed = nodes.map(|node| node.commit_index()).max().unwrap_or_default();
+        let committed = world.committed().index;
         let leader = world.leader().and_then(|leader| world.machine(leader)?.node());
         match leader.map(|leader| leader.log().last()) {
             Some(last) if last.index > committed => Awaited { index: last.index, term: Some(last.term) },
@@ -107,6 +106,10 @@ impl Odds {
         if let Some(since) = led_since {
             future.led_for += now + self.span - since;
         }
+        // No event shows the loss if it was decided earlier, or if the new log is too short to reach the entry's index.
+        if let Some(term) = self.entry.term {
+            future.is_lost |= is_overruled(run.world(), EntryId { term, index: self.entry.index });
+        }
         future
     }
 
@@ -131,7 +134,7 @@ impl Odds {
 /// Whether there is a working leader: it is running, and a majority that it can reach follows it.
 fn has_working_leader(world: &World) -> bool {
     let Some(leader) = world.leader().and_then(|leader| voting_node(world, leader)) else { return false };
-    leader.configuration().decides(0, |voter| {
+    leader.quorum_configuration().decides(0, |voter| {
         reaches(world, leader.id(), voter)
             && voting_node(world, voter).is_some_and(|node| node.current_term() == leader.current_term())
     })

@@ -113,22 +113,6 @@ impl<R: Rules> Node<R> {
         entries.iter().take_while(|entry| entry.index <= self.log.last().index).count()
     }
 
-    /// Without [`Rule::JointNeedsBoth`] or [`Rule::LearnersNotCounted`]: returns a configuration in which the old
-    /// voters do not count, or the learners do.
-    #[cold]
-    pub(crate) fn broken_quorum_configuration(&self) -> Configuration {
-        let configuration = self.configuration();
-        let mut voters = configuration.voters().to_vec();
-        let mut outgoing = configuration.outgoing().to_vec();
-        if !self.rules.keeps(Rule::JointNeedsBoth) {
-            outgoing.clear();
-        }
-        if !self.rules.keeps(Rule::LearnersNotCounted) {
-            voters.extend(configuration.learners());
-        }
-        Configuration::from_parts(voters, outgoing, configuration.learners().to_vec())
-    }
-
     /// Without [`Rule::ChangeAfterOwnTermCommit`]: a leader assumes that each configuration from before its term is
     /// committed.
     #[cold]
@@ -149,6 +133,23 @@ impl<R: Rules> Node<R> {
     #[cold]
     pub(crate) fn broken_snapshot_configuration(&self) -> Arc<Configuration> {
         Arc::new(self.config.configuration.clone())
+    }
+}
+
+impl Configuration {
+    /// Without [`Rule::JointNeedsBoth`] or [`Rule::LearnersNotCounted`]: returns a configuration in which the old
+    /// voters do not count, or the learners do.
+    #[cold]
+    pub(crate) fn broken_counted(&self, rules: &impl Rules) -> Configuration {
+        let mut voters = self.voters().to_vec();
+        let mut outgoing = self.outgoing().to_vec();
+        if !rules.keeps(Rule::JointNeedsBoth) {
+            outgoing.clear();
+        }
+        if !rules.keeps(Rule::LearnersNotCounted) {
+            voters.extend(self.learners());
+        }
+        Configuration::from_parts(voters, outgoing, self.learners().to_vec())
     }
 }
 

@@ -120,13 +120,14 @@ impl<R: Rules> Node<R> {
 
     fn commit_fact(&self, to: Index) -> Fact {
         let voters = self.quorum_configuration();
-        let needed = voters.quorum().saturating_sub(self.commit_slack()) as u32;
+        let needed = voters.quorum().saturating_sub(self.commit_slack()).max(1) as u32;
         let holders = voters.all_voters().into_iter().filter(|id| self.match_index_of(*id) >= to).collect();
         Fact::Committed { from: self.commit_index, to, holders, needed }
     }
 
     /// Returns the number of voters by which a commit may miss a majority: 0, unless a rule is left out.
-    fn commit_slack(&self) -> usize {
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn commit_slack(&self) -> usize {
         self.quorum_slack(Rule::CommitMajority) + usize::from(self.broken_counts_removed_leader())
     }
 }

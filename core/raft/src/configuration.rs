@@ -1,10 +1,12 @@
 //! The members of a cluster, and what a majority of them is (§6; thesis 4.2.1, 4.3).
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
 use super::ids::{Incarnation, NodeId};
+use super::rules::{Rule, Rules};
 
 /// The members of a cluster: a simple configuration or, during a change of voters, a joint one.
 ///
@@ -143,6 +145,22 @@ impl Configuration {
             return false;
         }
         !self.is_joint() || has_majority(&self.outgoing, short, &mut holds)
+    }
+
+    /// Returns `true` if these votes win an election under these rules.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn elects(&self, rules: &impl Rules, votes: impl FnMut(NodeId) -> bool) -> bool {
+        let short = usize::from(!rules.keeps(Rule::ElectionMajority));
+        self.counted(rules).decides(short, votes)
+    }
+
+    /// Returns the configuration whose majorities decide: this one, unless a rule about it is left out.
+    pub(crate) fn counted(&self, rules: &impl Rules) -> Cow<'_, Configuration> {
+        if rules.keeps(Rule::JointNeedsBoth) && rules.keeps(Rule::LearnersNotCounted) {
+            Cow::Borrowed(self)
+        } else {
+            Cow::Owned(self.broken_counted(rules))
+        }
     }
 
     /// Returns the set of voters that lacks a majority for [`decides`](Self::decides): the new voters, or the old

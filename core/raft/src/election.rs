@@ -169,12 +169,12 @@ impl<R: Rules> Node<R> {
     }
 
     fn has_majority_of_votes(&self) -> bool {
-        let slack = self.quorum_slack(Rule::ElectionMajority);
-        self.quorum_configuration()
-            .decides(slack, |voter| self.votes_granted().any(|granted| granted == voter))
+        self.configuration().elects(&self.rules, |voter| self.votes_granted().any(|granted| granted == voter))
     }
 
-    fn votes_needed(&self) -> u32 {
+    /// Returns how many votes this server needs; in a joint configuration, how many of the new voters.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn votes_needed(&self) -> u32 {
         let slack = self.quorum_slack(Rule::ElectionMajority);
         self.quorum_configuration().quorum().saturating_sub(slack).max(1) as u32
     }

@@ -43,11 +43,7 @@ impl<R: Rules> Node<R> {
     /// Returns the configuration whose majorities decide: the one in use, unless a rule about it is left out.
     #[doc(hidden)] // For the page only; not promised.
     pub fn quorum_configuration(&self) -> Cow<'_, Configuration> {
-        if self.rules.keeps(Rule::JointNeedsBoth) && self.rules.keeps(Rule::LearnersNotCounted) {
-            Cow::Borrowed(self.configuration())
-        } else {
-            Cow::Owned(self.broken_quorum_configuration())
-        }
+        self.configuration().counted(&self.rules)
     }
 
     /// Returns whether this server may start an election: it must be a voter, and remember its promises.

@@ -128,7 +128,7 @@ rules! {
     FollowerCommitBounded, "follower-commit-bounded-by-match", Safety, translatable!("Figure 2, AppendEntries 5"), translatable!("A follower commits no further than its log is known to match.");
     MatchIsProven, "match-is-proven", Safety, translatable!("Figure 2, Leaders"), translatable!("match_index starts at 0 and grows only by what a follower confirmed.");
     MatchIsCompared, "match-is-compared", Safety, translatable!("§5.3, Figure 2"), translatable!("A follower confirms only the entries that were compared with the leader's log, not its whole log.");
-    CommitMajority, "commit-majority", Safety, "§5.3", translatable!("An entry is committed once more than half of the servers hold it.");
+    CommitMajority, "commit-majority", Safety, "§5.3", translatable!("A leader commits an entry only when it knows that more than half of the servers hold it.");
     CommitOnlyCurrentTerm, "commit-only-current-term", Safety, translatable!("§5.4.2, Figure 8"), translatable!("A leader counts replicas only of entries of its own term.");
     AckAfterSync, "ack-after-sync", Safety, translatable!("§5.1, Figure 2"), translatable!("A follower acknowledges entries once they are on stable storage.");
     TermBeforeEntries, "term-before-entries", Safety, translatable!("§5.1, Figure 2"), translatable!("A term is on stable storage no later than the entries that came with it.");
@@ -139,7 +139,7 @@ rules! {
     ReadNeedsLaterRound, "read-needs-later-round", Client, translatable!("thesis 6.4"), translatable!("Only a round of messages that began after a read confirms the read.");
     SnapshotKeepsMatching, "snapshot-keeps-matching", Safety, translatable!("Figure 13, rule 6"), translatable!("Entries after a snapshot that matches the log are kept.");
     SnapshotDropsConflict, "snapshot-drops-conflict", Safety, translatable!("Figure 13, rule 7"), translatable!("A snapshot that does not match the log replaces all of it.");
-    SnapshotNeverGoesBack, "snapshot-never-goes-back", Safety, translatable!("Figure 13, rule 5"), translatable!("An older snapshot does not replace newer state.");
+    SnapshotNeverGoesBack, "snapshot-never-goes-back", Safety, translatable!("beyond the paper"), translatable!("An older snapshot does not replace newer state.");
     SnapshotForLackingStart, "snapshot-for-lacking-start", Pace, "§7", translatable!("A follower that lacks the start of the log gets the snapshot, even while no entry follows it.");
     TransferSkipsPreVote, "transfer-skips-pre-vote", Liveness, translatable!("thesis 3.10"), translatable!("A server told to take over starts a real election, and voters do not withhold their votes.");
     JointNeedsBoth, "joint-needs-both-majorities", Safety, "§6", translatable!("In a joint configuration a decision needs a majority of the old voters and a majority of the new ones.");
@@ -148,13 +148,13 @@ rules! {
     ChangeNeedsMajority, "change-needs-majority", Pace, translatable!("beyond the paper"), translatable!("A leader refuses a change of members if a majority that the change needs does not answer.");
     ConfigurationRollsBack, "configuration-rolls-back", Safety, "§6", translatable!("A configuration that is cut off the log is not in use any more.");
     RemovedLeaderNotCounted, "removed-leader-not-counted", Safety, "§6", translatable!("A leader that is not in the new configuration does not count itself.");
-    AnswersOfThisMembership, "answers-of-this-membership", Pace, translatable!("thesis 4.2"), translatable!("If a server has left and come back, only its answers since then count.");
+    AnswersOfThisMembership, "answers-of-this-membership", Pace, translatable!("beyond the paper"), translatable!("If a server has left and come back, only its answers since then count.");
     LearnersNotCounted, "learners-not-counted", Safety, translatable!("thesis 4.2.1"), translatable!("Only voters count; learners just receive the log.");
     LearnersVoteWhenAsked, "learners-vote-when-asked", Liveness, translatable!("thesis 4.1"), translatable!("A server votes when it is asked, even if its own log does not make it a voter yet.");
     SnapshotCarriesConfiguration, "snapshot-carries-configuration", Safety, translatable!("Figure 12"), translatable!("A snapshot holds the configuration of its last entry.");
     SnapshotCarriesSessions, "snapshot-carries-sessions", Client, translatable!("§8, thesis 6.3"), translatable!("A snapshot contains the sessions of clients.");
-    ForgetfulNotCounted, "forgetful-not-counted", Safety, translatable!("§5.1, Figure 2"), translatable!("A server that lost its stable storage neither votes nor counts until it is admitted again.");
-    WriteFailureStops, "write-failure-stops", Safety, translatable!("Figure 2"), translatable!("A server whose write failed stops.");
+    ForgetfulNotCounted, "forgetful-not-counted", Safety, translatable!("beyond the paper"), translatable!("A server that lost its stable storage neither votes nor counts until it is admitted again.");
+    WriteFailureStops, "write-failure-stops", Safety, translatable!("beyond the paper"), translatable!("A server whose write failed stops.");
     WriteMatchedById, "write-matched-by-id", Safety, translatable!("thesis 10.2.1"), translatable!("A completed write is matched by its id, not by an index.");
     LeaseWithinDrift, "lease-within-drift", Client, translatable!("thesis 6.4.1"), translatable!("A lease is shorter than the minimum election timeout, by the greatest drift of the clocks.");
     LeaseEndsWithTransfer, "lease-ends-with-transfer", Client, translatable!("thesis 6.4.1"), translatable!("A leader that told another to take over has no lease any more.");

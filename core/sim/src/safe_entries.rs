@@ -66,7 +66,7 @@ pub fn is_up_to_date(setup: &Setup, candidate: EntryId, voter: EntryId) -> bool 
 
 /// Whether these votes win an election, by the rules of this run.
 pub fn is_elected(setup: &Setup, configuration: &Configuration, votes: &dyn Fn(NodeId) -> bool) -> bool {
-    configuration.decides(usize::from(setup.without.contains(&Rule::ElectionMajority)), votes)
+    configuration.elects(&Switchable::without(setup.without.iter().copied()), votes)
 }
 
 /// Everything in a world that determines which entries are safe.

@@ -10,7 +10,6 @@ use mini_raft_protocol::{
     VoteRefusal,
 };
 use mini_raft_sim::cluster::{Machine, NetworkPayload, Status, World};
-use mini_raft_sim::safe_entries::is_elected;
 use mini_raft_sim::servers::{are_connected, works};
 
 /// The result of a node's candidacy, if it requested votes now and nothing else changed.
@@ -89,8 +88,7 @@ pub fn ballot(world: &World, machine: &Machine) -> Ballot {
     let Some(node) = machine.node() else { return ballot };
     // A candidate that would lose a new election may still win the one that is under way.
     if !ballot.could_win && node.role() == RoleName::Candidate {
-        ballot.could_win =
-            is_elected(world.setup(), node.configuration(), &|voter| is_vote_coming(world, node, voter));
+        ballot.could_win = wins_present_term(world, node);
         if ballot.could_win {
             for (voter, vote) in &mut ballot.votes {
                 if is_vote_coming(world, node, *voter) {
@@ -111,6 +109,11 @@ pub fn ballot(world: &World, machine: &Machine) -> Ballot {
     ballot
 }
 
+/// Returns whether a candidate wins its present term if the messages under way arrive.
+pub fn wins_present_term(world: &World, candidate: &Node<Switchable>) -> bool {
+    candidate.configuration().elects(candidate.rules(), |voter| is_vote_coming(world, candidate, voter))
+}
+
 /// Returns the result of a node's candidacy in this term.
 fn ballot_in_term(world: &World, machine: &Machine, term: Term) -> Ballot {
     let mut ballot = Ballot {
@@ -126,13 +129,13 @@ fn ballot_in_term(world: &World, machine: &Machine, term: Term) -> Ballot {
     }
     let Some(node) = machine.node() else { return ballot };
     let configuration = node.configuration();
-    let voters = configuration.all_voters().into_iter();
+    // Without a rule about members, a node may count other servers than those that it asks.
+    let counted = node.quorum_configuration().all_voters().into_iter();
+    let voters = counted.filter(|voter| *voter == node.id() || configuration.is_voter(*voter));
     ballot.votes = voters.map(|voter| (voter, vote(world, node, voter, term))).collect();
-    // If the rule of the majority is switched off, one vote fewer is enough.
-    let votes_waived = if node.rules().keeps(Rule::ElectionMajority) { 0 } else { 1 };
-    ballot.needed = configuration.quorum().saturating_sub(votes_waived).max(1);
+    ballot.needed = node.votes_needed() as usize;
     ballot.could_win =
-        configuration.decides(votes_waived, |voter| ballot.votes.contains(&(voter, LikelyVote::Granted)));
+        configuration.elects(node.rules(), |voter| ballot.votes.contains(&(voter, LikelyVote::Granted)));
     ballot
 }
 
@@ -160,7 +163,7 @@ fn next_term(world: &World) -> Term {
 fn vote(world: &World, candidate: &Node<Switchable>, voter: NodeId, term: Term) -> LikelyVote {
     let own = candidate.id();
     let Some(machine) = world.machine(voter) else { return LikelyVote::Down };
-    if voter == own {
+    if voter == own || is_old_vote_coming(world, candidate, voter) {
         return LikelyVote::Granted;
     }
     match machine.status() {
@@ -169,6 +172,30 @@ fn vote(world: &World, candidate: &Node<Switchable>, voter: NodeId, term: Term) 
         Status::Running if are_connected(world, own, voter) => ask(world, candidate, machine, term),
         Status::Running => LikelyVote::Unreachable,
     }
+}
+
+/// Whether a vote is under way that this node would count in a later term too, because it lacks the rule against that.
+fn is_old_vote_coming(world: &World, candidate: &Node<Switchable>, voter: NodeId) -> bool {
+    if candidate.rules().keeps(Rule::VotesOfCurrentTerm) {
+        return false;
+    }
+    arriving(world, voter, candidate.id())
+        .any(|message| matches!(message.body, Body::RequestVoteReply(reply) if reply.vote_granted))
+}
+
+/// Returns the messages from one node to another that are under way, and will not be lost.
+fn arriving(world: &World, from: NodeId, to: NodeId) -> impl Iterator<Item = &Message> {
+    world.flights().filter(|flight| flight.lost.is_none()).filter_map(move |flight| match &*flight.payload {
+        NetworkPayload::Peer(message) if message.from == from && message.to == to => Some(message),
+        _ => None,
+    })
+}
+
+/// Whether the receiver of a message would count it as a vote.
+fn counts_as_vote(world: &World, message: &Message) -> bool {
+    let Some(receiver) = world.machine(message.to) else { return false };
+    let out = receiver.would_do(world.now(), Input::Message(message.clone())).unwrap_or_default();
+    out.facts.iter().any(|fact| matches!(fact, Fact::VoteCounted { .. }))
 }
 
 /// Whether a candidate has this vote in its present term, or gets it if the messages under way arrive.
@@ -185,21 +212,12 @@ fn is_vote_coming(world: &World, candidate: &Node<Switchable>, voter: NodeId) ->
         return true;
     }
     // The vote may be under way, or a request that the voter will grant.
-    let mut arriving = world.flights().filter(|flight| flight.lost.is_none());
-    arriving.any(|flight| {
-        let NetworkPayload::Peer(message) = &*flight.payload else { return false };
-        match &message.body {
-            Body::RequestVoteReply(reply) => {
-                reply.vote_granted && (message.from, message.to, reply.campaign_term) == (voter, own, term)
-            }
-            Body::RequestVote(_)
-                if can_answer && (message.from, message.to, message.term) == (own, voter, term) =>
-            {
-                ask(world, candidate, machine, term) == LikelyVote::Granted
-            }
-            _ => false,
-        }
-    })
+    if arriving(world, voter, own).any(|message| counts_as_vote(world, message)) {
+        return true;
+    }
+    let is_asked = arriving(world, own, voter)
+        .any(|message| message.term == term && matches!(message.body, Body::RequestVote(_)));
+    is_asked && can_answer && ask(world, candidate, machine, term) == LikelyVote::Granted
 }
 
 /// Whether a voter has granted this vote in memory, and waits for its disk before it replies.

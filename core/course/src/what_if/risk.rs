@@ -5,7 +5,7 @@ use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::safe_entries::{is_elected, is_up_to_date};
 use mini_raft_sim::servers::{configuration_of, has_lost_disk, is_committed, log_of};
 
-use super::safety::{guarantees_hold, is_durability_guaranteed, safe_up_to};
+use super::safety::{guarantees_hold, is_durability_guaranteed, log_guarantees_hold, safe_up_to};
 
 /// Whether an entry can still be lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +40,7 @@ pub struct Rival {
 /// leaves out a rule or begins in an impossible state.
 pub fn risk(world: &World, node: NodeId, id: EntryId) -> Risk {
     if safe_up_to(world).get(node.0 as usize).is_some_and(|safe| id.index <= *safe) {
-        return if guarantees_hold(world) { Risk::Safe } else { Risk::NotGuaranteed };
+        return if log_guarantees_hold(world) { Risk::Safe } else { Risk::NotGuaranteed };
     }
     let is_committed = is_committed(world, id);
     let is_in_a_snapshot =

@@ -4,7 +4,7 @@
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, NodeId, RoleName};
 use mini_raft_sim::cluster::{Command, Machine, Status, World};
-use mini_raft_sim::servers::running;
+use mini_raft_sim::servers::{is_overruled, running};
 
 use super::risk::lacks;
 use crate::moves::by_hand::END_WAITING;
@@ -50,20 +50,13 @@ pub(crate) fn change_leader(present: &Trial) -> Option<Trial> {
 /// Whether the committed entries rule this one out.
 fn is_replaced(world: &World, entry: EntryId) -> bool {
     // Without a rule, a second entry can be committed in its place. The world remembers only the first.
-    let is_overruled = running(world).any(|node| {
+    let is_replaced_on_a_node = running(world).any(|node| {
         let log = node.log();
         let commit = node.commit_index();
         let is_later = log.term_at(commit).is_some_and(|term| term > entry.term);
         is_later && log.snapshot_id().index < entry.index && !log.holds(entry)
     });
-    if is_overruled {
-        return true;
-    }
-    match world.committed_term_at(entry.index) {
-        Some(term) => term != entry.term,
-        // Terms never decrease along a log, so the entry cannot follow a committed one of a later term.
-        None => world.committed().term > entry.term,
-    }
+    is_replaced_on_a_node || is_overruled(world, entry)
 }
 
 /// Returns a future in which this node wins, and makes the logs of all voters like its own.

@@ -23,6 +23,15 @@ pub fn is_committed(world: &World, id: EntryId) -> bool {
     })
 }
 
+/// Returns whether no log can have both this entry and all committed ones.
+pub fn is_overruled(world: &World, id: EntryId) -> bool {
+    match world.committed_term_at(id.index) {
+        Some(term) => term != id.term,
+        // Terms never decrease along a log, so the entry cannot follow a committed one of a later term.
+        None => world.committed().index < id.index && world.committed().term > id.term,
+    }
+}
+
 /// Returns the last committed entry of this log. Some node must know of the commit, or have known of it before it
 /// crashed.
 pub fn committed_up_to(world: &World, log: &Log) -> Index {

@@ -48,8 +48,8 @@ pub fn reaches(world: &World, node: NodeId, voter: NodeId) -> bool {
     voting_node(world, voter).is_some() && are_connected(world, node, voter)
 }
 
-/// Whether a node runs, and [`reaches`] a majority of its configuration.
+/// Whether a node runs, and [`reaches`] a majority of the voters that it counts.
 pub fn reaches_majority(world: &World, id: NodeId) -> bool {
     voting_node(world, id)
-        .is_some_and(|node| node.configuration().decides(0, |voter| reaches(world, id, voter)))
+        .is_some_and(|node| node.quorum_configuration().decides(0, |voter| reaches(world, id, voter)))
 }

@@ -6,6 +6,7 @@ use mini_raft_core::raft::{
 use mini_raft_core::sim::{Machine, NetworkPayload, Status, World};
 use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::risk::{Risk, risk};
+use mini_raft_course::what_if::safety::ruled_out_by;
 use mini_raft_sim::servers::{is_committed, log_of, running, works};
 
 use super::tally::{Count, Quorum, counts_of};
@@ -21,6 +22,8 @@ pub enum Commit {
     },
     /// Another entry is committed at its index.
     Superseded,
+    /// Every later leader has this other entry, and no log can have both.
+    RuledOut(EntryId),
     /// An entry is committed at its index, but only in snapshots, and a recording has missed which one it is.
     Hidden,
     /// It is not committed, and no server leads its term or a later one.
@@ -153,6 +156,9 @@ pub fn commit_of(world: &World, id: EntryId) -> Commit {
     if is_covered {
         return Commit::Hidden;
     }
+    if let Some(other) = ruled_out_by(world, id) {
+        return Commit::RuledOut(other);
+    }
 
     // The index is still open, so the entry depends on the latest leader.
     match world.leading() {
@@ -268,8 +274,9 @@ fn count_copies(world: &World, leader: &Node<Switchable>, id: EntryId) -> Copies
     let uncounted = configuration.all_voters().into_iter().filter(|voter| !is_counted(voter));
     let mut missing: Vec<_> =
         uncounted.map(|voter| (voter, not_counted(world, leader, voter, awaited))).collect();
-    let are_enough_in_reach = configuration
-        .decides(0, |voter| !missing.iter().any(|(node, why)| *node == voter && why.is_out_of_reach()));
+    let are_enough_in_reach = configuration.decides(leader.commit_slack(), |voter| {
+        !missing.iter().any(|(node, why)| *node == voter && why.is_out_of_reach())
+    });
     if are_enough_in_reach {
         missing.retain(|(_, why)| !why.is_out_of_reach());
     }
@@ -293,13 +300,15 @@ fn not_counted(world: &World, leader: &Node<Switchable>, voter: NodeId, id: Entr
         return NotCounted::InMemory;
     }
     let Some(node) = world.machine(voter).and_then(Machine::node) else { return NotCounted::Down };
+    let refuses_old_terms =
+        node.rules().keeps(Rule::StaleTermRejected) && node.rules().keeps(Rule::TermNeverDecreases);
     if status(world, voter) == Status::Paused {
         NotCounted::Paused
     } else if node.forgets().is_some() {
         NotCounted::LostDisk
     } else if !works(world, leader.id(), voter) {
         NotCounted::LinkCut
-    } else if node.current_term() > leader.current_term() {
+    } else if node.current_term() > leader.current_term() && refuses_old_terms {
         NotCounted::LaterTerm
     } else if !node.log().holds(id) {
         NotCounted::NotReached

@@ -6,6 +6,7 @@ use mini_raft_core::raft::{Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_core::time::Micros;
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, ballot};
+use mini_raft_sim::safe_entries::is_elected;
 use mini_raft_sim::servers::{configuration_of, has_lost_disk, reaches, voting_node};
 
 /// Returns the ballot of the node that is most likely to be elected. `None` if no node can stand for election.
@@ -45,7 +46,7 @@ fn election_times(world: &World, machine: &Machine) -> Option<SlowNetwork> {
     const NEVER: u64 = u64::MAX;
     let node = voting_node(world, machine.id())?;
     // `reached` finds the highest value that a majority has. Reversed, that is the shortest time in which one answers.
-    let Reverse(round_trip) = node.configuration().reached(
+    let Reverse(round_trip) = node.quorum_configuration().reached(
         0,
         |voter| Reverse(mean_round_trip(world, node.id(), voter).unwrap_or(NEVER)),
         Reverse(NEVER),
@@ -84,5 +85,5 @@ pub fn candidates(world: &World) -> impl Iterator<Item = &Node<Switchable>> {
 pub fn lost_too_many_disks(world: &World) -> bool {
     let has_disk = |id| world.machine(id).is_some_and(|machine| !has_lost_disk(world, machine));
     let mut with_disks = world.machines().iter().filter(|machine| has_disk(machine.id()));
-    !with_disks.any(|machine| configuration_of(world, machine).decides(0, has_disk))
+    !with_disks.any(|machine| is_elected(world.setup(), &configuration_of(world, machine), &has_disk))
 }

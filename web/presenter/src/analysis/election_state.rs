@@ -1,7 +1,8 @@
 //! How the latest election stands: whether somebody can still win it.
 
-use mini_raft_core::raft::{Body, Node, NodeId, RoleName, Switchable};
+use mini_raft_core::raft::{Body, Node, NodeId, RoleName, Rule, Rules, Switchable};
 use mini_raft_core::sim::{NetworkPayload, World};
+use mini_raft_course::what_if::ballot::{ballot, wins_present_term};
 use mini_raft_sim::servers::{reaches, reaches_majority};
 
 use super::Analysis;
@@ -12,14 +13,14 @@ use super::votes::NoVote;
 
 type Server = Node<Switchable>;
 
-/// Returns the latest election among the servers that reach a majority, unless this leader has won it or a later one.
+/// Returns the latest election among the servers that are not cut off, unless this leader has won it or a later one.
 ///
 /// An open vote comes first, then an open pre-vote, and then one of them that has failed.
 pub(super) fn election_state(analysis: Analysis, leader: Option<&Server>) -> Option<State> {
     let world = analysis.world;
     let mut rivals = Vec::new();
     let mut pre_votes = Vec::new();
-    for server in candidates(world).filter(|server| reaches_majority(world, server.id())) {
+    for server in candidates(world).filter(|server| !is_cut_off(world, server.id())) {
         if server.role() == RoleName::PreCandidate {
             pre_votes.push(pre_vote(analysis, server));
         } else if leader.is_none_or(|leader| leader.current_term() < server.current_term()) {
@@ -29,6 +30,11 @@ pub(super) fn election_state(analysis: Analysis, leader: Option<&Server>) -> Opt
     vote(analysis, rivals).into_iter().chain(pre_votes).min_by_key(has_failed)
 }
 
+/// A server may win without reaching a majority: its votes are under way, or the run leaves out a rule.
+fn is_cut_off(world: &World, id: NodeId) -> bool {
+    !reaches_majority(world, id) && !world.machine(id).is_some_and(|machine| ballot(world, machine).could_win)
+}
+
 fn has_failed(state: &State) -> bool {
     !matches!(state, State::Candidate { .. } | State::Rivals { .. } | State::PreCandidate { .. })
 }
@@ -36,7 +42,7 @@ fn has_failed(state: &State) -> bool {
 fn pre_vote(analysis: Analysis, server: &Server) -> State {
     let node = server.id();
     let may_agree = |voter| reaches(analysis.world, node, voter) && !has_refused(voter, server);
-    if server.configuration().decides(0, |voter| has_granted(voter, server) || may_agree(voter)) {
+    if server.configuration().elects(server.rules(), |voter| has_granted(voter, server) || may_agree(voter)) {
         return State::PreCandidate { node };
     }
     let mut refusals = analysis.votes(server).missing().into_keys().filter(|why| why.is_refusal());
@@ -58,7 +64,7 @@ fn vote(analysis: Analysis, mut rivals: Vec<&Server>) -> Option<State> {
 
 fn candidacy(analysis: Analysis, candidate: &Server) -> State {
     let node = candidate.id();
-    if !candidate.configuration().decides(0, |voter| !has_refused(voter, candidate)) {
+    if !candidate.configuration().elects(candidate.rules(), |voter| !has_refused(voter, candidate)) {
         return State::Refused { node };
     }
     if !awaits_answer(analysis.world, candidate) && !has_votes_left(analysis.world, candidate) {
@@ -74,11 +80,15 @@ fn candidacy(analysis: Analysis, candidate: &Server) -> State {
 
 /// Whether a majority has voted for this candidate, or has not voted in its term and may yet get its request.
 fn has_votes_left(world: &World, candidate: &Server) -> bool {
+    if wins_present_term(world, candidate) {
+        return true;
+    }
     let term = candidate.current_term();
-    candidate.configuration().decides(0, |voter| {
+    let may_vote_twice = !candidate.rules().keeps(Rule::OneVotePerTerm);
+    candidate.configuration().elects(candidate.rules(), |voter| {
         let Some(machine) = world.machine(voter) else { return false };
         let (its_term, vote) = vote_of(machine);
-        let is_free = its_term < term || (its_term == term && vote.is_none());
+        let is_free = its_term < term || (its_term == term && (vote.is_none() || may_vote_twice));
         (is_free && may_get_request(world, candidate, voter))
             || (its_term == term && vote == Some(candidate.id()))
             || has_granted(voter, candidate)

@@ -33,6 +33,8 @@ pub mod membership;
 pub mod news;
 mod open_news;
 pub mod poll;
+#[cfg(test)]
+mod promise_tests;
 pub mod reads;
 pub(crate) mod removal;
 pub mod request_wait;

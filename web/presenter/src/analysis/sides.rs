@@ -1,6 +1,6 @@
 //! The groups of servers that count for themselves: the sides of a partition, and the old and the new members.
 
-use mini_raft_core::raft::{Configuration, Node, NodeId, RoleName, Rule, Rules, Switchable};
+use mini_raft_core::raft::{Configuration, Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::World;
 use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_sim::servers::{configuration_of, reaches, voting_node};
@@ -61,8 +61,7 @@ impl Analysis<'_> {
 
 /// Whether a server reaches enough voters to commit. Without the rule, one less than a majority will do.
 fn reaches_quorum(world: &World, node: &Node<Switchable>) -> bool {
-    let short = usize::from(!node.rules().keeps(Rule::CommitMajority));
-    node.quorum_configuration().decides(short, |voter| reaches(world, node.id(), voter))
+    node.quorum_configuration().decides(node.commit_slack(), |voter| reaches(world, node.id(), voter))
 }
 
 fn leads_or_could_win(world: &World, node: &Node<Switchable>) -> bool {

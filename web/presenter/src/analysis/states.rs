@@ -368,7 +368,7 @@ fn deadlock(world: &World) -> Option<State> {
     let is_connected = world.machines().iter().any(|machine| reaches_majority(world, machine.id()));
     // With broken links, or during a change of members, the only servers that reach a majority may have old logs.
     let may_be_old = has_broken_link(world) || joint_configuration(world).is_some();
-    if is_connected && (!may_be_old || can_elect(world)) {
+    if (is_connected && !may_be_old) || can_elect(world) {
         return None;
     }
 

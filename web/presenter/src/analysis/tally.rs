@@ -80,10 +80,12 @@ pub(crate) fn majority_of(voters: usize) -> usize {
 impl Quorum {
     /// Returns how many of these voters a server needs. Without the rule, one less than a majority will do.
     pub(super) fn of(node: &Node<Switchable>, rule: Rule, voters: &[NodeId]) -> Quorum {
-        Quorum {
-            needed: (voters.len() / 2 + usize::from(node.rules().keeps(rule))).max(1),
-            voters: voters.len(),
-        }
+        let slack = if rule == Rule::CommitMajority {
+            node.commit_slack()
+        } else {
+            usize::from(!node.rules().keeps(rule))
+        };
+        Quorum { needed: majority_of(voters.len()).saturating_sub(slack).max(1), voters: voters.len() }
     }
 }
 

@@ -1,6 +1,8 @@
 //! What the messages mean that wait in a run by hand, and which of them each move is about.
 
-use mini_raft_core::raft::{AppendEntries, AppendEntriesReply, AppendOutcome, Body, Index, Term};
+use mini_raft_core::raft::{
+    AppendEntries, AppendEntriesReply, AppendOutcome, Body, Fact, Index, Message, Term,
+};
 use mini_raft_core::sim::{Command, Event, EventKind, Flight, NetworkPayload};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
@@ -60,7 +62,7 @@ impl Analysis<'_> {
     pub(crate) fn answer_in_flight(self, flight: &Flight) -> Option<AppendAnswer> {
         match AppendAnswer::of(&flight.payload)? {
             success @ (AppendAnswer::HasUpTo(_) | AppendAnswer::StillLeads) => Some(success),
-            _ => append_answer(flight, self.past.events.iter()),
+            _ => append_answer(&flight.payload, flight.sent_by, self.past.events.iter()),
         }
     }
 
@@ -103,39 +105,51 @@ pub(crate) fn messages_of_moves(timeline: &Timeline, moves: &[&[(Micros, Command
 }
 
 impl Waiting {
-    fn of<'a>(flight: &Flight, past: impl DoubleEndedIterator<Item = &'a Event>) -> Waiting {
-        Waiting { flight: flight.clone(), answer: append_answer(flight, past) }
+    fn of<'a>(flight: &Flight, past: impl DoubleEndedIterator<Item = &'a Event> + Clone) -> Waiting {
+        let answer = append_answer(&flight.payload, flight.sent_by, past);
+        // A message can wait for longer than the page remembers its request.
+        Waiting { flight: flight.clone(), answer: answer.or_else(|| AppendAnswer::of(&flight.payload)) }
     }
 }
 
-/// Returns what a reply to an AppendEntries means. If its request is not in `past`, only its own fields count.
-/// A refusal that flies by then has no known reason.
-fn append_answer<'a>(
-    flight: &Flight,
-    past: impl DoubleEndedIterator<Item = &'a Event>,
+/// Returns what a reply to an AppendEntries means, which the event `sent_by` has sent. If its request is not in `past`,
+/// a refusal has no known reason.
+pub(crate) fn append_answer<'a>(
+    payload: &NetworkPayload,
+    sent_by: u64,
+    past: impl DoubleEndedIterator<Item = &'a Event> + Clone,
 ) -> Option<AppendAnswer> {
-    let NetworkPayload::Peer(message) = &*flight.payload else { return None };
+    let NetworkPayload::Peer(message) = payload else { return None };
     let Body::AppendEntriesReply(reply) = &message.body else { return None };
-    let request = past
-        .filter(|event| event.seq < flight.sent_by)
-        .filter_map(|event| delivered_request(event, flight))
-        .rfind(|(term, request)| answers(reply, request, *term < message.term));
-    let is_heartbeat = request.is_some_and(|(_, request)| request.entries.is_empty());
-    let is_of_old_term = request.is_some_and(|(term, _)| term < message.term);
-    match reply.outcome {
-        AppendOutcome::Success { .. } if is_heartbeat => Some(AppendAnswer::StillLeads),
-        AppendOutcome::Failure { .. } if is_of_old_term => Some(AppendAnswer::OldTerm),
-        AppendOutcome::Failure { .. } if request.is_none() && !flight.held() => None,
-        _ => AppendAnswer::of(&flight.payload),
+    let earlier = past.filter(|event| event.seq < sent_by);
+    let delivered = earlier
+        .clone()
+        .filter_map(|event| delivered_request(event, message))
+        .rfind(|(_, term, request)| answers(reply, request, *term < message.term));
+    match (reply.outcome, delivered) {
+        (AppendOutcome::Success { .. }, Some((.., request))) if request.entries.is_empty() => {
+            Some(AppendAnswer::StillLeads)
+        }
+        (AppendOutcome::Failure { .. }, Some((delivery, term, _))) if term < message.term => {
+            // In a run without the rule about old terms, the follower goes on to compare the logs.
+            let mut later = earlier.rev().take_while(|event| event.seq > delivery);
+            let has_compared = later.any(|event| {
+                event.cause == Some(delivery)
+                    && matches!(event.kind, EventKind::Fact(Fact::AppendRefused { .. }))
+            });
+            if has_compared { AppendAnswer::of(payload) } else { Some(AppendAnswer::OldTerm) }
+        }
+        (AppendOutcome::Failure { .. }, None) => None,
+        _ => AppendAnswer::of(payload),
     }
 }
 
-/// Returns the AppendEntries that an event delivers, with its term, if it has gone the opposite way of `reply`.
-fn delivered_request<'a>(event: &'a Event, reply: &Flight) -> Option<(Term, &'a AppendEntries)> {
-    let EventKind::Deliver { from, to, payload, .. } = &event.kind else { return None };
+/// If an event delivers an AppendEntries the opposite way of `reply`, returns its number, the term and the request.
+fn delivered_request<'a>(event: &'a Event, reply: &Message) -> Option<(u64, Term, &'a AppendEntries)> {
+    let EventKind::Deliver { payload, .. } = &event.kind else { return None };
     let NetworkPayload::Peer(message) = &**payload else { return None };
     let Body::AppendEntries(request) = &message.body else { return None };
-    (*from == reply.to && *to == reply.from).then_some((message.term, request))
+    (message.from == reply.to && message.to == reply.from).then_some((event.seq, message.term, request))
 }
 
 fn answers(reply: &AppendEntriesReply, request: &AppendEntries, is_of_old_term: bool) -> bool {

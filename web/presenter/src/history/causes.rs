@@ -371,6 +371,7 @@ fn explains(why: &EventKind, what: &EventKind) -> bool {
                     Fact::SnapshotInstalled { .. }
                         | Fact::SnapshotIgnored { .. }
                         | Fact::SnapshotPartReceived { .. }
+                        | Fact::StaleTermIgnored { .. }
                 ),
                 Body::TimeoutNow => matches!(why, Fact::TimeoutNowSent { .. }),
                 Body::ReadIndex(_) => matches!(why, Fact::ReadIndexAsked { .. }),

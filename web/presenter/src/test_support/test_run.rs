@@ -26,8 +26,12 @@ pub(crate) struct TestRun {
 impl TestRun {
     /// Creates a world at its start.
     pub(crate) fn new(setup: Setup) -> TestRun {
+        TestRun::with_steps(setup, Vec::new())
+    }
+
+    pub(crate) fn with_steps(setup: Setup, steps: Vec<(Micros, Command)>) -> TestRun {
         let mut fresh = Vec::new();
-        let run = Run::new(setup, Vec::new(), &mut fresh);
+        let run = Run::new(setup, steps, &mut fresh);
         let mut sample = TestRun {
             run,
             fresh,

@@ -1,4 +1,6 @@
 //! Descriptions of facts: the Raft rule that a node applied, and the values that the rule depended on.
+//!
+//! A fact does not tell which rules its run leaves out. So a sentence says what the node needs, not what a majority is.
 
 use mini_raft_core::raft::{Fact, NodeId, Refusal, RoleName, RoleReason};
 
@@ -60,7 +62,7 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
             plain(vote::received(node, voter, vote::Answer { is_granted: false, pre_vote: *pre_vote }))
         }
         Fact::StaleTermIgnored { from, message_term, current_term } => detailed(
-            tr!("{node} ignores a message of term {message_term} from {from}"),
+            tr!("{node} finds that a message from {from} has the old term {message_term}"),
             tr!("it is in term {current_term} already"),
         ),
         Fact::OldAnswerIgnored { from } => detailed(
@@ -138,10 +140,13 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
         )),
         Fact::Committed { from, to, holders, needed } => detailed(
             tr!("{node} commits {entries}", entries = entries(from.next(), *to)),
-            tr!("it is on disk at {servers}, and a majority is {needed}", servers = names(holders)),
+            tr!("it counts the copies of {servers}, and needs {needed}", servers = names(holders)),
         ),
         Fact::OldTermNotCounted { entry, current_term } => detailed(
-            tr!("{node} does not commit {entry} yet, although a majority has it", entry = log_end(*entry)),
+            tr!(
+                "{node} does not commit {entry} yet, although it counts enough copies",
+                entry = log_end(*entry)
+            ),
             tr!("its own term is {current_term}"),
         ),
         Fact::CommitLearnt { to, leader_commit, verified, .. } => detailed(
@@ -232,15 +237,11 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
 }
 
 fn pre_vote_tally(votes: u32, needed: u32) -> String {
-    tr!("{votes} would vote for it, and a majority is {needed}")
+    tr!("{votes} would vote for it, and it needs {needed}")
 }
 
 fn vote_tally(votes: u32, needed: u32) -> String {
-    trn!(
-        "it has 1 vote, and a majority is {needed}",
-        "it has {votes} votes, and a majority is {needed}",
-        votes
-    )
+    trn!("it has 1 vote, and needs {needed}", "it has {votes} votes, and needs {needed}", votes)
 }
 
 /// Says why a server has changed its role, as a clause.
@@ -333,7 +334,7 @@ mod tests {
         );
         assert_eq!(
             fact.whole(),
-            "node-1 commits entry 14: it is on disk at node-1, node-2 and node-4, and a majority is 3."
+            "node-1 commits entry 14: it counts the copies of node-1, node-2 and node-4, and needs 3."
         );
     }
 }

@@ -38,6 +38,9 @@ pub fn plain_words(world: &World, names: &Names, payload: &NetworkPayload) -> St
         Body::AppendEntriesReply(reply) if matches!(reply.outcome, AppendOutcome::Failure { .. }) => {
             t!("refused")
         }
+        Body::InstallSnapshotReply(reply) if reply.match_index.0 == 0 && reply.next_offset == 0 => {
+            t!("refused")
+        }
         Body::AppendEntriesReply(_) | Body::InstallSnapshotReply(_) => t!("got it"),
         Body::InstallSnapshot(_) => t!("snapshot"),
         Body::TimeoutNow => t!("take over"),

@@ -6,6 +6,7 @@ use mini_raft_core::sim::event::ClientAnswer;
 
 use super::labels::full_stop;
 use super::{entries, labels, log_end, op, outcome, vote};
+use crate::analysis::waiting::AppendAnswer;
 use crate::msg::is_you;
 use crate::{tr, trn};
 
@@ -30,10 +31,10 @@ pub fn message_name(payload: &NetworkPayload) -> String {
     }
 }
 
-/// Describes the content of a message in a sentence.
-pub fn message(payload: &NetworkPayload) -> String {
+/// Describes the content of a message in a sentence. `meaning` tells why an AppendEntries was refused, if that is known.
+pub(crate) fn message(payload: &NetworkPayload, meaning: Option<AppendAnswer>) -> String {
     match payload {
-        NetworkPayload::Peer(message) => peer(message),
+        NetworkPayload::Peer(message) => peer(message, meaning),
         NetworkPayload::Request { client, op: asked, .. } if is_you(client) => {
             full_stop(&tr!("You ask to {operation}", operation = op(asked)))
         }
@@ -90,7 +91,7 @@ fn peer_name(message: &Message) -> String {
 }
 
 /// Describes a message between two servers in a sentence.
-fn peer(message: &Message) -> String {
+fn peer(message: &Message, meaning: Option<AppendAnswer>) -> String {
     let Message { from, to, .. } = *message;
     match &message.body {
         Body::RequestVote(request) => tr!(
@@ -129,7 +130,16 @@ fn peer(message: &Message) -> String {
                 tr!("{from} confirms that {to} still leads.")
             }
             AppendOutcome::Success { match_index } => {
-                tr!("{from} holds the leader's log on disk up to {index}.", index = match_index)
+                tr!("{from} confirms the leader's log up to entry {index}.", index = match_index)
+            }
+            AppendOutcome::Failure { .. } if meaning == Some(AppendAnswer::OldTerm) => {
+                tr!(
+                    "{from} refuses a request of an old term: it is in term {term} already.",
+                    term = message.term
+                )
+            }
+            AppendOutcome::Failure { .. } if meaning.is_none() => {
+                tr!("{from} refuses an AppendEntries of {to}.")
             }
             AppendOutcome::Failure { prev_log_index, conflict_index, .. } => tr!(
                 "The log of {from} does not match at {prev_log_index}: the leader should try from {conflict_index}."
@@ -139,8 +149,12 @@ fn peer(message: &Message) -> String {
             "{from} sends its state up to {entry}, in place of entries that it no longer has.",
             entry = log_end(install.last_included)
         ),
+        Body::InstallSnapshotReply(reply) if reply.match_index == Index::ZERO => match reply.next_offset {
+            0 => tr!("{from} has taken nothing of the snapshot. It is in term {term}.", term = message.term),
+            offset => tr!("{from} asks for the rest of the snapshot, from byte {offset}."),
+        },
         Body::InstallSnapshotReply(reply) => {
-            tr!("{from} holds the leader's log on disk up to {index}.", index = reply.match_index)
+            tr!("{from} confirms the leader's log up to entry {index}.", index = reply.match_index)
         }
         Body::ReadIndex(_) => {
             full_stop(&tr!("{node} asks {leader} from which index it may read", node = from, leader = to))
@@ -177,13 +191,13 @@ mod tests {
     fn an_append_without_entries_is_a_heartbeat() {
         let heartbeat = append(Vec::new());
         assert_eq!(message_name(&heartbeat), "heartbeat");
-        assert_eq!(message(&heartbeat), "node-1 says that it leads term 4 and has committed 12.");
+        assert_eq!(message(&heartbeat, None), "node-1 says that it leads term 4 and has committed 12.");
     }
 
     #[test]
     fn an_append_names_its_entries() {
         let payload = append(vec![Entry { term: Term(4), index: Index(13), payload: Payload::Noop }]);
         assert_eq!(message_name(&payload), "AppendEntries with 1 entry");
-        assert_eq!(message(&payload), "node-1 sends entry 13. The entry before is entry 12 of term 3.");
+        assert_eq!(message(&payload, None), "node-1 sends entry 13. The entry before is entry 12 of term 3.");
     }
 }

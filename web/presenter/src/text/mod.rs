@@ -49,7 +49,8 @@ mod sentence;
 pub(crate) use event::{brief_event, drop_reason};
 pub use event::{command, event, outcome};
 pub use literals::literals;
-pub use message::{message, message_name};
+pub(crate) use message::message;
+pub use message::message_name;
 pub use names::Names;
 
 use std::borrow::Borrow;

@@ -63,7 +63,7 @@ pub fn violation(property: Property) -> &'static str {
         Property::ElectionSafety => t!("won the same term"),
         Property::VoteOnce => t!("voted twice in a term"),
         Property::StateMachineSafety => t!("applied something else"),
-        Property::LeaderCompleteness => t!("lacked a committed entry"),
+        Property::LeaderCompleteness => t!("lacked a final entry"),
         Property::ExactlyOnce => t!("not exactly once"),
         Property::LeaderAppendOnly => t!("overwrote its own log"),
         Property::LogMatching => t!("its log did not match"),

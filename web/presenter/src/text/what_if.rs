@@ -70,14 +70,15 @@ pub fn once_back(world: &World, machine: &Machine) -> String {
     }
 }
 
-/// Describes what a crash would lose of the state that a node must not forget, for the English laboratory.
-pub fn crash_loss(loss: &CrashLoss) -> String {
+/// Describes what a crash would lose of the state that a node must not forget, for the English laboratory. With
+/// `may_cite_rule`, it adds why that does no harm.
+pub fn crash_loss(loss: &CrashLoss, may_cite_rule: bool) -> String {
     let mut all = Vec::new();
     if let Some((first, last)) = loss.entries {
         all.push(format!("From its log: {}, not on its disk yet.", entries(first, last)));
     }
     if let Some((candidate, term)) = loss.vote {
-        all.push(format!("Its vote for {candidate} in term {term}, which it has not told anybody yet."));
+        all.push(format!("Its vote for {candidate} in term {term}."));
     } else if let Some((term, kept)) = loss.term {
         all.push(format!("Its term: it is in term {term}, and its disk has term {kept}."));
     }
@@ -89,10 +90,12 @@ pub fn crash_loss(loss: &CrashLoss) -> String {
                 commit index and its state machine again."
             .to_owned();
     }
-    all.push(
-        "No other server relies on this: messages that depend on a write wait until it is on disk."
-            .to_owned(),
-    );
+    if may_cite_rule {
+        all.push(
+            "No other server relies on this: messages that depend on a write wait until it is on disk."
+                .to_owned(),
+        );
+    }
     sentences(all)
 }
 
@@ -137,10 +140,10 @@ mod tests {
             returns: None,
         };
         assert_eq!(
-            crash_loss(&loss),
-            "From its log: entries 5 to 6, not on its disk yet. Its vote for node-3 in term 4, which it has not told \
-             anybody yet. No other server relies on this: messages that depend on a write wait until it is on disk."
+            crash_loss(&loss, true),
+            "From its log: entries 5 to 6, not on its disk yet. Its vote for node-3 in term 4. \
+             No other server relies on this: messages that depend on a write wait until it is on disk."
         );
-        assert!(crash_loss(&CrashLoss::default()).starts_with("Nothing that it must remember"));
+        assert!(crash_loss(&CrashLoss::default(), true).starts_with("Nothing that it must remember"));
     }
 }

@@ -113,15 +113,16 @@ impl ReceiverChecks {
     ///
     /// Both count in the state before the reply, because a commit may change the voters or end the leadership.
     fn add_commit_rule(&mut self, delivery: &Delivery, reply: &AppendEntriesReply, confirmed: Index) {
-        let Delivery { message, before, after, .. } = delivery;
+        let Delivery { message, before, after, facts } = delivery;
         // The copies of a follower that has lost its disk do not count.
         let new_match = reply.forgetful.is_none().then_some((message.from, confirmed));
         let uncommitted = || before.log().iter_from(before.commit_index().next()).map(Entry::id);
-        let last_on_majority = uncommitted()
-            .take_while(|entry| {
-                entry.index <= after.commit_index() || KnownCopies::of(before, *entry, new_match).are_enough()
-            })
-            .last();
+        // If the first commit ends a joint configuration, a second may follow, which counts other voters.
+        let last_on_majority = facts.iter().find_map(|fact| match *fact {
+            Fact::Committed { to, .. } => before.log().get(to).map(Entry::id),
+            Fact::OldTermNotCounted { entry, .. } => Some(entry),
+            _ => None,
+        });
 
         let new_on_majority =
             last_on_majority.filter(|entry| standing(before, *entry) == Standing::OnMinority);
@@ -181,16 +182,20 @@ fn hint(leader: &Node<Switchable>, conflict_term: Option<Term>) -> Hint {
 
 /// Returns the line for the read that waits, if this reply counts for it.
 fn read_line(
-    Delivery { message, before, facts, .. }: &Delivery,
+    Delivery { message, before, after, facts }: &Delivery,
     reply: &AppendEntriesReply,
 ) -> Option<(Check, Sign)> {
     let round = before.round_of_read()?;
     // Only an answer to the read's round of heartbeats or a later one counts, and none from a lost disk.
     let confirms = reply.round >= round && reply.forgetful.is_none();
-    let counts = counts_of(before, None, &|voter| {
+    // The same reply may first commit a change of members. The read then counts the new voters.
+    let mut until_release = facts.iter().take_while(|fact| !matches!(fact, Fact::ReadConfirmed { .. }));
+    let has_new_voters = until_release.any(|fact| matches!(fact, Fact::ConfigurationInUse { .. }));
+    let leader = if has_new_voters { after } else { before };
+    let counts = counts_of(leader, None, &|voter| {
         has_answered(before, voter, round) || (confirms && voter == message.from)
     });
-    let counts_before = counts_of(before, None, &|voter| has_answered(before, voter, round));
+    let counts_before = counts_of(leader, None, &|voter| has_answered(before, voter, round));
     let is_released = facts.iter().any(|fact| matches!(fact, Fact::ReadConfirmed { .. }));
     if !is_released && counts == counts_before {
         return None;

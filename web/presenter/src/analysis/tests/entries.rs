@@ -29,6 +29,8 @@ pub(super) fn commit(witness: &Witness, id: EntryId, commit: &Commit) -> bool {
         // A simulation misses no commit.
         Commit::Hidden => false,
         _ if witness.is_committed(id) => false,
+        // `promise_tests` holds this against what happens later.
+        Commit::RuledOut(other) => !witness.holds(id, other) && !witness.holds(other, id),
         Commit::NoLeader { outdated } => {
             outdated == latest && latest.is_none_or(|it| witness.server(it).term < id.term)
         }

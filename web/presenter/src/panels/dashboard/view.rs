@@ -70,7 +70,9 @@ pub fn health_words(health: Health) -> (&'static str, &'static str, String) {
             );
             return ("no-leader", "Messages too slow", about);
         }
-        Health::NoMajority => ("no-majority", "No majority", "nobody can be elected, and nothing committed"),
+        Health::NoMajority => {
+            ("no-majority", "No majority", "nobody can be elected, and no leader has a majority")
+        }
     };
     (value, name, about.to_owned())
 }

@@ -47,7 +47,7 @@ pub(super) fn commits(values: &[Measurement], futures: &Futures, lost: usize) ->
     if lost == 0 {
         return summary;
     }
-    format!("{summary} In {} it is lost: another entry takes its place.", of(lost, all))
+    format!("{summary} In {} it is lost: a leader commits a log without it.", of(lost, all))
 }
 
 /// Says for what share of the time half of the futures, and nine of ten, have a leader. `values` are percentages in

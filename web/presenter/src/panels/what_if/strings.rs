@@ -23,7 +23,10 @@ pub fn about(overlay: Overlay) -> &'static str {
             t!("if it asked for votes now, in a new term, and the voters ignored the current leader")
         }
         Overlay::Entries => {
-            t!("every later leader has the safe entries, even after crashes; the others could still be lost")
+            t!(
+                "every later leader has the safe entries, even after crashes; the others could still be lost. \
+                 If a rule that protects the logs is off, none counts as safe"
+            )
         }
         Overlay::Crashes => t!("what each server does not have on its disk yet"),
     }

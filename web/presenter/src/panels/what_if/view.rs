@@ -4,7 +4,7 @@
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::{Eligibility, ballot};
 use mini_raft_course::what_if::repair::{Back, win_once_back};
-use mini_raft_course::what_if::safety::safe_up_to;
+use mini_raft_course::what_if::safety::{log_guarantees_hold, safe_up_to};
 
 use super::strings;
 use crate::analysis::crash::crash_loss;
@@ -130,12 +130,15 @@ pub fn what_if_view(world: &World, overlays: Overlays) -> WhatIfView {
     });
     WhatIfView {
         nodes: nodes.collect(),
-        safe: if overlays.shows(Overlay::Entries) {
-            safe_up_to(world).into_iter().map(|index| index.0).collect()
-        } else {
-            Vec::new()
-        },
+        safe: if overlays.shows(Overlay::Entries) { last_safe_indexes(world) } else { Vec::new() },
     }
+}
+
+fn last_safe_indexes(world: &World) -> Vec<u64> {
+    if !log_guarantees_hold(world) {
+        return vec![0; world.machines().len()];
+    }
+    safe_up_to(world).into_iter().map(|index| index.0).collect()
 }
 
 fn chance(world: &World, machine: &Machine) -> Chance {

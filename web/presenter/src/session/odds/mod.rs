@@ -4,10 +4,10 @@ mod worker_protocol;
 
 use mini_raft_core::odds::{Awaited, commands_of_future};
 use mini_raft_core::raft::{Index, NodeId};
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_core::sim::World;
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
-use mini_raft_sim::servers::running;
+use mini_raft_sim::servers::{is_committed, log_of};
 
 pub use self::worker_protocol::{FUTURES, Futures, simulate_futures};
 use self::worker_protocol::{read_output, request};
@@ -126,8 +126,10 @@ impl OddsState {
 fn awaited(world: &World, selection: Selection) -> Awaited {
     let next = Awaited::next(world);
     let Selection::Entry { node, index } = selection else { return next };
-    let node = world.machine(NodeId(node)).and_then(Machine::node);
-    let term = node.and_then(|node| node.log().term_at(Index(index)));
-    let is_open = running(world).all(|node| node.commit_index() < Index(index));
-    if term.is_some() && is_open { Awaited { index: Index(index), term } } else { next }
+    match world.machine(NodeId(node)).and_then(|machine| log_of(machine).get(Index(index))) {
+        Some(entry) if !is_committed(world, entry.id()) => {
+            Awaited { index: entry.index, term: Some(entry.term) }
+        }
+        _ => next,
+    }
 }

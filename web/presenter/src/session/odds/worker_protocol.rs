@@ -126,7 +126,28 @@ fn decode_span(number: u64) -> Option<Micros> {
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_core::scenario::library;
+
     use super::*;
+    use crate::msg::{Msg, OddsMsg};
+    use crate::session::outbox::WorkerTask;
+    use crate::session::tests::session;
+
+    #[test]
+    fn every_prepared_run_has_odds() {
+        for builtin in library() {
+            let last_step = builtin.scenario().steps.iter().map(|step| step.at.0).max().unwrap_or_default();
+            for at_us in [50_000, last_step.min(3_000_000)] {
+                let mut session = session();
+                session.update(Msg::OpenLink(format!("#s={}&t={at_us}", builtin.stem)));
+                session.update(OddsMsg::Start);
+                let Some(WorkerTask::Start(request)) = session.outbox.worker_task.take() else {
+                    panic!("{}: no request", builtin.stem)
+                };
+                assert_eq!(odds_of_request(&request).err(), None, "{} at {at_us}", builtin.stem);
+            }
+        }
+    }
 
     #[test]
     fn a_future_is_read_as_it_was_written() {

@@ -9,6 +9,7 @@ mod counterexamples;
 mod course;
 mod course_in_chinese;
 mod experiments;
+mod explanations;
 mod faq;
 mod files_and_links;
 mod first_minute;

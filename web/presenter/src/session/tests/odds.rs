@@ -2,6 +2,7 @@
 
 use mini_raft_core::raft::Index;
 
+use super::explanations::{OLD_LEADER, played};
 use super::*;
 use crate::msg::{BranchMsg, ClusterMsg, Msg, OddsMsg, PlaybackMsg, SelectionMsg, ShareMsg};
 use crate::session::odds::{FUTURES, simulate_futures};
@@ -95,4 +96,18 @@ fn the_odds_are_about_a_later_entry_if_the_selected_one_is_committed() {
     ask(&mut session, 1);
     let committed = session.odds.futures().map(|futures| futures.entry.index);
     assert!(committed > Some(Index(1)), "that one is committed, so the next is waited for");
+}
+
+/// The entries are on a server that is down. At 300 ms, another entry 2 is committed already.
+#[test]
+fn the_odds_are_about_the_selected_entry_even_if_it_is_lost() {
+    let steps = format!(r#"{OLD_LEADER},{{"at_ms":130,"do":"crash","node":"node-0"}}"#);
+    for (at_ms, index) in [(140, 2), (140, 3), (300, 2)] {
+        let mut session = played(&[], &steps, at_ms);
+        session.update(SelectionMsg::Select(Selection::Entry { node: 0, index }));
+        ask(&mut session, 1);
+        let futures = &session.odds.futures().expect("they were asked for").known;
+        let lost = futures.iter().filter(|future| future.is_lost && future.committed_after.is_none());
+        assert_eq!(lost.count(), 10, "entry {index} at {at_ms} ms");
+    }
 }

@@ -1,6 +1,6 @@
 //! Words the analysis of elections: the votes of a candidate, why a node did not win, and why a follower does not lead.
 
-use mini_raft_core::raft::{Clause, Node, NodeId, RoleReason, Switchable, VoteRefusal};
+use mini_raft_core::raft::{Clause, Fact, Node, NodeId, RoleReason, Switchable, VoteRefusal};
 use mini_raft_core::sim::DropReason;
 
 use super::Why;
@@ -13,10 +13,6 @@ use crate::tr;
 const FOLLOWS: Clause = Clause {
     section: "§5.2",
     rule: "A server remains in follower state as long as it receives valid RPCs from a leader or candidate.",
-};
-const LEARNS: Clause = Clause {
-    section: "thesis 4.2.1",
-    rule: "Servers without a vote are sent the log, and are not counted for elections or commitment.",
 };
 
 /// Explains why a candidate or a pre-candidate has not won yet, by the votes that it has.
@@ -63,18 +59,18 @@ fn replies(round: &Round, pre_vote: bool) -> String {
             format!("It stood at {at}. A candidate asks the others only once its own vote is on its disk.")
         }
         (Some(needed), false, 1) => {
-            format!("It asked for votes at {at}, and got 1 vote ({voters}); a majority is {needed}.")
+            format!("It asked for votes at {at}, and got 1 vote ({voters}); it needs {needed}.")
         }
         (Some(needed), false, _) => {
-            format!("It asked for votes at {at}, and got {count} votes ({voters}); a majority is {needed}.")
+            format!("It asked for votes at {at}, and got {count} votes ({voters}); it needs {needed}.")
         }
         (Some(needed), true, 1) => {
             format!(
-                "It asked whether it would win at {at}, and got 1 pre-vote ({voters}); a majority is {needed}."
+                "It asked whether it would win at {at}, and got 1 pre-vote ({voters}); it needs {needed}."
             )
         }
         (Some(needed), true, _) => format!(
-            "It asked whether it would win at {at}, and got {count} pre-votes ({voters}); a majority is {needed}."
+            "It asked whether it would win at {at}, and got {count} pre-votes ({voters}); it needs {needed}."
         ),
     }];
     if round.needed.is_some_and(|needed| count >= needed) {
@@ -119,7 +115,7 @@ pub(super) fn why_follower(node: &Node<Switchable>, following: Following) -> Opt
         ),
         Following::NoVote => {
             let answer = "It has no vote in the cluster that it knows, and only a voter stands for election.";
-            (answer.to_owned(), LEARNS)
+            (answer.to_owned(), Fact::ElectionNotStarted { lost_disk: false }.clause())
         }
         Following::Leader { leader, silence: None } => {
             let answer = format!(
@@ -180,7 +176,7 @@ mod tests {
                 &Round { began, needed: Some(3), replies: (0..).map(NodeId).zip(answers).collect() },
                 false
             ),
-            "It asked for votes at 3.482 s, and got 2 votes (node-2 and node-3); a majority is 3. \
+            "It asked for votes at 3.482 s, and got 2 votes (node-2 and node-3); it needs 3. \
              node-0 refused: it has already voted for node-1 in this term. \
              The request did not reach node-1 (the link is cut). \
              The yes of node-4 did not arrive (lost by chance)."

@@ -1,34 +1,22 @@
 //! The inspector of a log entry: its command, the nodes that hold it, and why it is committed or not.
 
 use mini_raft_core::kv::KvCommand;
-use mini_raft_core::raft::{Clause, Entry, EntryId, Index, Node, NodeId, Payload, Switchable, Term};
+use mini_raft_core::raft::{Clause, Entry, EntryId, Fact, Index, Node, NodeId, Payload, Switchable, Term};
 use mini_raft_core::sim::World;
-use mini_raft_course::what_if::safety::is_durability_guaranteed;
+use mini_raft_course::what_if::safety::{is_durability_guaranteed, log_guarantees_hold};
 use mini_raft_sim::servers::log_of;
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
 use crate::analysis::commit::{Commit, Copies, NotCounted, Replica, commit_of, replica};
 use crate::{t, text, tr, trn};
 
-const MAJORITY: Clause = Clause {
-    section: "§5.3, §5.4.2",
-    rule: "An entry of the leader's own term is committed once a majority holds it, and with it all before it.",
-};
-const OWN_TERM: Clause = Clause {
-    section: "§5.4.2, Figure 8",
-    rule: "Only entries of the leader's current term are committed by counting replicas.",
-};
 const FORCED: Clause = Clause {
     section: "§5.3",
     rule: "A leader forces the followers' logs to duplicate its own: conflicting entries are overwritten.",
 };
-const STAYS: Clause = Clause {
+pub(super) const STAYS: Clause = Clause {
     section: "§5.4",
     rule: "A committed entry is in the log of every later leader (Leader Completeness).",
-};
-const COMPACTED: Clause = Clause {
-    section: "§7",
-    rule: "Once a snapshot is written, the log up to its last included index is discarded.",
 };
 
 /// Returns the view of the entry at `index` in this node's log, or `None` if there is no such entry.
@@ -44,7 +32,7 @@ pub(super) fn view(world: &World, node: NodeId, index: Index) -> Option<Inspecto
         heading: format!("On {node}, made in term {}", entry.term),
         term: Some(entry.term.0),
         why: Some(why(world, id, &commit_of(world, id))),
-        sections: vec![entry_section(entry), entry_on_nodes(world, index, Some(id))],
+        sections: vec![entry_section(world, entry), entry_on_nodes(world, index, Some(id))],
         more: vec![what_if::can_be_lost(world, node, id)],
         ..InspectorView::default()
     })
@@ -66,7 +54,7 @@ pub(super) fn why_not_committed_by(world: &World, leader: &Node<Switchable>, id:
                 "A new leader has the entry, and finds out with the first entry of its own term."
             },
         ),
-        OWN_TERM,
+        own_term_rule(),
     )
 }
 
@@ -91,46 +79,62 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
             return Why::new(tr!("Is entry {index} safe?"), answer, STAYS);
         }
         Commit::Superseded => {
-            return Why::new(
-                tr!("Why is entry {index} of term {term} not committed?"),
-                t!(
-                    "Another entry is committed at this index, so this one never will be. A leader removes it \
-                     when it repairs this log."
-                ),
-                FORCED,
+            return why_never(world, id, tr!("Another entry is committed at this index."));
+        }
+        Commit::RuledOut(other) => {
+            let reason = tr!(
+                "Every later leader has {entry}, and no log can have both entries.",
+                entry = text::log_end(*other)
             );
+            return why_never(world, id, reason);
         }
         Commit::Hidden => {
             return Why::new(
                 tr!("Is entry {index} of term {term} committed?"),
                 t!("An entry is committed at this index, but the recording does not show which one."),
-                COMPACTED,
+                compaction_rule(),
             );
         }
         Commit::NoLeader { outdated: None } => {
-            (tr!("There is no leader at the moment, and only a leader can commit."), MAJORITY)
+            (tr!("There is no leader at the moment, and only a leader can commit."), commit_rule())
         }
         Commit::NoLeader { outdated: Some(leader) } => (
             tr!("{leader} leads a term that is older than this entry. Only a new leader can commit it."),
-            MAJORITY,
+            commit_rule(),
         ),
         Commit::NotWithLeader { leader, term } => (
             tr!(
-                "{leader}, the leader of term {term}, does not have it. It will be removed, unless another server \
-                 is elected."
+                "{leader}, the leader of term {term}, does not have it. It can be committed only by a leader \
+                 that has it."
             ),
             FORCED,
         ),
         Commit::LeaderPaused(leader) => {
-            (tr!("Its leader, {leader}, is paused and counts no answers."), MAJORITY)
+            (tr!("Its leader, {leader}, is paused and counts no answers."), commit_rule())
         }
-        Commit::Counting(count) if count.awaited == id => (holders(count), MAJORITY),
+        Commit::Counting(count) if count.awaited == id => (holders(count), commit_rule()),
         Commit::Counting(count) => {
             let answer = waits_for_own_term(term, count);
-            (text::sentences([answer, holders(count)]), OWN_TERM)
+            (text::sentences([answer, holders(count)]), own_term_rule())
         }
     };
     Why::new(tr!("Why is entry {index} not committed yet?"), answer, rule)
+}
+
+/// Explains why Raft never commits this entry. `reason` names the entry that rules it out.
+fn why_never(world: &World, EntryId { index, term }: EntryId, reason: String) -> Why {
+    let future = if log_guarantees_hold(world) {
+        t!("So this one will never be committed. A leader removes it when it repairs this log.")
+    } else {
+        t!(
+            "This run leaves out a rule or began in an impossible state, so nothing is certain about this one."
+        )
+    };
+    Why::new(
+        tr!("Why is entry {index} of term {term} not committed?"),
+        text::sentences([&reason, future]),
+        FORCED,
+    )
 }
 
 /// Says why a leader does not count the copies of an entry of this earlier term.
@@ -228,14 +232,14 @@ fn compacted(world: &World, node: NodeId, index: Index) -> InspectorView {
         why: Some(Why::new(
             tr!("Where is entry {index}?"),
             t!("It is committed and applied. A snapshot of the state machine has replaced it."),
-            COMPACTED,
+            compaction_rule(),
         )),
         sections: vec![entry_on_nodes(world, index, None)],
         ..InspectorView::default()
     }
 }
 
-fn entry_section(entry: &Entry) -> Section {
+fn entry_section(world: &World, entry: &Entry) -> Section {
     let mut fields = vec![
         FieldView::new("index", entry.index),
         FieldView::of_term("term", entry.term),
@@ -250,7 +254,8 @@ fn entry_section(entry: &Entry) -> Section {
         fields.push(FieldView::new("client", &command.client));
         fields.push(FieldView::new("request", command.request));
     }
-    Section::new("Entry", "the same in every log with this index and term", fields)
+    let note = if log_guarantees_hold(world) { "the same in every log with this index and term" } else { "" };
+    Section::new("Entry", note, fields)
 }
 
 /// Returns what each node has at this index. `id` is the entry there, unless it is in a snapshot.
@@ -272,6 +277,19 @@ fn entry_on_nodes(world: &World, index: Index, id: Option<EntryId>) -> Section {
         fields.push(FieldView::new(machine.id().to_string(), value));
     }
     Section::new("Where it is", "node by node", fields)
+}
+
+// A fact's rule is the same for all its values.
+fn commit_rule() -> Clause {
+    Fact::Committed { from: Index::ZERO, to: Index::ZERO, holders: Vec::new(), needed: 0 }.clause()
+}
+
+fn own_term_rule() -> Clause {
+    Fact::OldTermNotCounted { entry: EntryId::ZERO, current_term: Term::ZERO }.clause()
+}
+
+fn compaction_rule() -> Clause {
+    Fact::Compacted { last_included: EntryId::ZERO }.clause()
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The inspector of an event: what happened, the rule behind it, its chain of causes, and its effects.
 
-use mini_raft_core::raft::{Body, Clause, Fact, Message};
+use mini_raft_core::raft::{Body, Clause, Fact, Message, VoteRefusal};
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
 use super::message_fields::message_fields;
@@ -67,7 +67,8 @@ pub(super) fn rule(past: Past, event: &Event) -> Option<Clause> {
         EventKind::Drop { .. } => Some(LOSSES),
         EventKind::Sync { .. } | EventKind::Vote { .. } => Some(STABLE),
         EventKind::Apply { .. } => Some(APPLIES),
-        EventKind::Crash { .. } | EventKind::Wipe => Some(LOST_IN_A_CRASH),
+        EventKind::Crash { .. } => Some(LOST_IN_A_CRASH),
+        EventKind::Wipe => Some(VoteRefusal::LostDisk.clause()),
         EventKind::Restart { .. } => Some(STARTS),
         EventKind::Send { payload, .. } if brings_entries(payload) => Some(SENDS),
         EventKind::Send { .. }

@@ -28,11 +28,11 @@ pub struct MessageDetails {
 
 /// Returns the details of the selected message, if there is one.
 pub fn message_details(session: &PageSession) -> Option<MessageDetails> {
-    let payload = &session.selected_flight()?.payload;
+    let flight = session.selected_flight()?;
     Some(MessageDetails {
-        fields: main_fields(payload),
+        fields: main_fields(&flight.payload),
         forecast: forecast(session),
-        summary: text::message(payload),
+        summary: text::message(&flight.payload, session.analysis().answer_in_flight(flight)),
     })
 }
 

@@ -7,6 +7,7 @@ use mini_raft_core::time::Micros;
 use super::message_fields::message_fields;
 use super::{FieldView, InspectorView, Past, Section, Why};
 use crate::analysis::Analysis;
+use crate::analysis::waiting::append_answer;
 use crate::history::causes::cause_of;
 use crate::history::related_events::sending;
 use crate::msg::Selection;
@@ -37,6 +38,7 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
         way.push(FieldView::new("sent", format!("at {}", text::moment(event.at))));
     }
     way.push(FieldView::new("now", state));
+    let meaning = sent.and_then(|event| append_answer(payload, event.seq, past.events.iter()));
     let term = term_of(payload);
     let fields = message_fields(payload)
         .into_iter()
@@ -49,7 +51,7 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
         heading: text::message_name(payload),
         term,
         why: Some(Why {
-            question: text::message(payload),
+            question: text::message(payload, meaning),
             answer: sent.and_then(|event| reason(past, event)).unwrap_or_default(),
             rule: None,
             event: sent.map(|event| event.seq),

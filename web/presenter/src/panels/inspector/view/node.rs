@@ -52,7 +52,7 @@ pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<Inspect
             view.more
                 .extend(following(world, machine).and_then(|reason| campaign::why_follower(node, reason)));
             view.more.push(what_if::could_win(world, machine));
-            view.more.push(what_if::would_lose(machine));
+            view.more.push(what_if::would_lose(world, machine));
         }
     }
     view.sections.push(storage_section(world, machine));

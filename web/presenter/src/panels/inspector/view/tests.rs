@@ -40,7 +40,7 @@ fn a_leader_shows_its_state_in_the_sections_of_figure_2() {
     assert_eq!(value(&view, "State machine", "city").as_deref(), Some("“Oslo”"));
     assert_eq!(view.peers.len(), 4);
     assert!(view.peers.iter().all(|peer| (peer.next_index, peer.match_index) == (3, 2)));
-    assert!(answer(&view).contains("becomes the leader of term 1: it has 3 votes, and a majority is 3."));
+    assert!(answer(&view).contains("becomes the leader of term 1: it has 3 votes, and needs 3."));
 }
 
 /// Lesson 1 sends students there.
@@ -236,7 +236,7 @@ fn an_event_says_its_rule_its_cause_and_what_it_led_to() {
     assert_eq!(why.rule.map(|rule| rule.section), Some("§5.2"));
     let cause = &view.related[0];
     assert_eq!(cause.how, Relation::Cause);
-    assert!(cause.text.ends_with("it has 3 votes, and a majority is 3."), "{}", cause.text);
+    assert!(cause.text.ends_with("it has 3 votes, and needs 3."), "{}", cause.text);
     assert_eq!(view.related.iter().filter(|related| related.how == Relation::Cause).count(), 3, "each vote");
     let back = inspect(&sample, Selection::Event(cause.event));
     assert!(

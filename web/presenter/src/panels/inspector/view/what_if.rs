@@ -4,8 +4,10 @@
 use mini_raft_core::raft::{Clause, EntryId, NodeId};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_course::what_if::safety::log_guarantees_hold;
 
 use super::Why;
+use super::entry::STAYS;
 use super::event::STABLE;
 use crate::analysis::commit::fate;
 use crate::analysis::crash::crash_loss;
@@ -13,10 +15,6 @@ use crate::text;
 use crate::text::what_if;
 
 const UP_TO_DATE: Clause = Clause { section: "§5.4.1", rule: text::vote::RULE };
-const COMPLETE: Clause = Clause {
-    section: "§5.4.3",
-    rule: "What is committed is in the log of the leaders of all later terms (Leader Completeness).",
-};
 
 /// Answers whether this node could win an election now.
 pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
@@ -26,9 +24,9 @@ pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
 }
 
 /// Answers what this node would lose if it crashed now.
-pub(super) fn would_lose(machine: &Machine) -> Why {
+pub(super) fn would_lose(world: &World, machine: &Machine) -> Why {
     let question = format!("What would {} lose if it crashed now?", machine.id());
-    Why::new(question, what_if::crash_loss(&crash_loss(machine)), STABLE)
+    Why::new(question, what_if::crash_loss(&crash_loss(machine), log_guarantees_hold(world)), STABLE)
 }
 
 /// Answers whether this entry of a node's log can still be lost.
@@ -36,6 +34,6 @@ pub(super) fn can_be_lost(world: &World, node: NodeId, id: EntryId) -> Why {
     Why::new(
         format!("Could entry {} still be lost?", id.index),
         text::entry::risk(&fate(world, node, id)),
-        COMPLETE,
+        STAYS,
     )
 }

@@ -169,7 +169,7 @@ fn a_lesson_explains_only_what_is_selected_and_names_no_fields() {
             .map(|selection| inspect(&sample, selection).for_lesson(sample.analysis(), parts));
     assert_eq!(nothing.why, None);
     assert!(node.sections.is_empty() && message.sections.is_empty());
-    assert_eq!(answer(&message), text::message(&flight.payload));
+    assert_eq!(answer(&message), text::message(&flight.payload, None));
 }
 
 #[test]
