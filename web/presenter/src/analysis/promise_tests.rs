@@ -22,6 +22,7 @@ use crate::test_support::test_run::TestRun;
 
 /// Without some rules, servers answer each other for ever.
 const STEPS_MAX: usize = 6_000;
+const WATCHED_MS: u64 = 1_000;
 const RANDOM_RUN: Micros = Micros::from_millis(3_000);
 
 #[derive(Default)]
@@ -169,7 +170,9 @@ fn no_run_refutes_safe_or_never_or_nobody_can_win() {
     let mut results = Vec::new();
     for (position, rule) in (0..).zip(Rule::ALL) {
         for scenario in [Aim::Law, Aim::Harm].into_iter().filter_map(|aim| stored(*rule, aim)) {
-            let run = TestRun::with_steps(scenario.setup.clone(), scenario.moments());
+            let mut run = TestRun::with_steps(scenario.setup.clone(), scenario.moments());
+            // A counterexample goes wrong at its end, and asking the page is slow.
+            run.run_for((scenario.until.0 / 1_000).saturating_sub(WATCHED_MS));
             results.push((scenario.name, play(run, scenario.until + Micros::from_millis(500))));
         }
         for seed in (position * 100..).take(short_or_full(1, 4)) {

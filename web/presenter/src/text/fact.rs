@@ -101,7 +101,10 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
                     *new_entries
                 ),
             },
-            tr!("the logs match at {entry}, and are the same up to {verified}", entry = log_end(*prev_log)),
+            tr!(
+                "its check of {entry} passes, so it treats the logs as the same up to {verified}",
+                entry = log_end(*prev_log)
+            ),
         ),
         Fact::AppendRefused { leader, prev_log, our_term, conflict_index } => {
             let previous = log_end(*prev_log);
@@ -151,7 +154,9 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
         ),
         Fact::CommitLearnt { to, leader_commit, verified, .. } => detailed(
             tr!("{node} learns that its log is committed up to entry {to}"),
-            tr!("the leader's commit index is {leader_commit}, and the logs are the same up to {verified}"),
+            tr!(
+                "the leader's commit index is {leader_commit}, and its message covers the log up to {verified}"
+            ),
         ),
         Fact::SnapshotSent { follower, next_index, last_included } => detailed(
             tr!("{node} sends its snapshot to {follower}"),
@@ -201,12 +206,12 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
         ),
         Fact::ReadByLease { read_index, .. } => detailed(
             tr!("{node} answers a read at index {read_index} alone"),
-            t!("its lease from a majority is still valid"),
+            t!("by its own clock, its lease has not run out"),
         ),
         Fact::ConfigurationInUse { index, configuration } if configuration.is_joint() => detailed(
             tr!("{node} uses the joint configuration of entry {index}"),
             tr!(
-                "a decision needs a majority of {old_voters} and one of {voters}",
+                "Raft asks for a majority of {old_voters} and one of {voters}",
                 old_voters = names(configuration.outgoing()),
                 voters = names(configuration.voters())
             ),
