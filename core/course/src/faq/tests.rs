@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use mini_raft_sim::scenario_reader::Action;
 use mini_raft_sim::scenario_runner::play;
+use serde_json::json;
 
 use super::*;
 
