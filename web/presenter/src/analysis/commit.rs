@@ -1,7 +1,7 @@
 //! Whether an entry is committed, what it waits for, where it is, and whether it can still be lost.
 
 use mini_raft_core::raft::{
-    AppendOutcome, Body, Entry, EntryId, Index, Message, Node, NodeId, Rule, Rules, Switchable, Term,
+    AppendOutcome, Body, Entry, EntryId, Index, Log, Message, Node, NodeId, Rule, Rules, Switchable, Term,
 };
 use mini_raft_core::sim::{Machine, NetworkPayload, Status, World};
 use mini_raft_course::what_if::repair::{Back, win_once_back};
@@ -15,7 +15,7 @@ use super::tally::{Count, Quorum, counts_of};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Commit {
     Committed {
-        /// The servers whose commit index has reached it.
+        /// The servers that have it, and whose commit index has reached it.
         known_by: Vec<NodeId>,
         /// The number of disks that have it, perhaps in a snapshot.
         disks: usize,
@@ -139,9 +139,12 @@ pub fn commit_of(world: &World, id: EntryId) -> Commit {
     let logs = || world.machines().iter().map(log_of);
     if is_committed(world, id) {
         let disks = world.machines().iter().map(|machine| machine.disk().log());
+        // In a run that leaves out a rule, a server may have committed another entry at this index.
+        let has_entry = |log: &Log| log.holds(id) || log.snapshot_id().index >= id.index;
+        let aware = running(world).filter(|node| node.commit_index() >= id.index && has_entry(node.log()));
         return Commit::Committed {
-            known_by: running(world).filter(|node| node.commit_index() >= id.index).map(Node::id).collect(),
-            disks: disks.filter(|log| log.holds(id) || log.snapshot_id().index >= id.index).count(),
+            known_by: aware.map(Node::id).collect(),
+            disks: disks.filter(|log| has_entry(log)).count(),
         };
     }
     let is_covered = logs().any(|log| log.snapshot_id().index >= id.index);

@@ -27,6 +27,8 @@ pub enum News {
     Crashed {
         node: NodeId,
         was_leader: bool,
+        /// Whether another server had won a later term by then.
+        had_successor: bool,
     },
     Restarted {
         node: NodeId,
@@ -240,9 +242,11 @@ fn news(event: &Event, world: &World, past: Past) -> Option<News> {
             }
         }
         (EventKind::Fact(fact), Some(node)) => return of_fact(fact, node, event.term, world),
-        (EventKind::Crash { .. }, Some(node)) => {
-            News::Crashed { node, was_leader: led_before(event, node, past) }
-        }
+        (EventKind::Crash { .. }, Some(node)) => News::Crashed {
+            node,
+            was_leader: led_before(event, node, past),
+            had_successor: follows_later_win(event, past),
+        },
         (EventKind::Restart { hard_state, last, .. }, Some(node)) => {
             // The first start of a server is not news.
             if world.machine(node)?.boots() <= 1 {
@@ -409,4 +413,12 @@ fn led_before(event: &Event, node: NodeId, past: Past) -> bool {
         _ => None,
     });
     role == Some(RoleName::Leader)
+}
+
+/// Whether the last election before this event was won in a later term than the event's.
+fn follows_later_win(event: &Event, past: Past) -> bool {
+    let mut earlier = past.important.milestones().rev().skip_while(|other| other.seq >= event.seq);
+    let win = earlier
+        .find(|other| matches!(other.kind, EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. })));
+    win.is_some_and(|win| win.term > event.term)
 }

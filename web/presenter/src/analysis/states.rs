@@ -73,7 +73,7 @@ pub enum State {
     LaterTerm { node: NodeId, leader: NodeId },
     /// The leader lacks the last entry of a follower.
     Conflicting { node: NodeId, leader: NodeId },
-    /// The link from the leader works, but a follower's timer has run for longer than heartbeats would allow.
+    /// A follower's timer has run for longer than heartbeats would allow.
     HeartbeatOverdue { node: NodeId },
     /// Only the link from a follower to the leader is cut.
     AnswersLost { node: NodeId, leader: NodeId },
@@ -291,8 +291,11 @@ fn why_not_following(analysis: Analysis, leader: &Server, server: &Server) -> Op
             Some(State::LateCandidate { node, leader: leader.id() })
         }
         RoleName::PreCandidate if is_cut_off() => Some(State::PreCandidateCutOff { node }),
-        // No majority depends on a learner or on a server outside the cluster.
-        RoleName::Follower if !leader.configuration().is_voter(node) => None,
+        // A server outside the cluster matters only if it has not heard of its removal, and will ask for votes.
+        RoleName::Follower if !leader.configuration().members().contains(&node) => {
+            let will_stand = server.configuration().is_voter(node) && world.record().is_none();
+            (will_stand && is_heartbeat_overdue(world, server)).then_some(State::HeartbeatOverdue { node })
+        }
         RoleName::Follower if !works(world, leader.id(), node) => {
             Some(State::FollowerCutOff { node, leader: leader.id() })
         }

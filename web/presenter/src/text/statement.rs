@@ -256,7 +256,10 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
         // Translators: {change} is always a noun: "city = Oslo", or "the deletion of “city”".
         News::Requested { ref op } => tr!("You send {change}.", change = change(op)),
         News::Read(ref answer) => read_answer(answer, may_cite_rule),
-        News::Crashed { node, was_leader: true } => {
+        News::Crashed { node, was_leader: true, had_successor: true } => {
+            tr!("The old leader, {node}, has crashed.")
+        }
+        News::Crashed { node, was_leader: true, .. } => {
             tr!("The leader, {node}, has crashed, so its heartbeats stop.")
         }
         News::Crashed { node, .. } if may_cite_rule => {

@@ -305,7 +305,7 @@ impl Witness {
             News::Requested { ref op } => {
                 any(&|kind| matches!(kind, EventKind::Invoke { op: sent, .. } if sent == op))
             }
-            News::Crashed { node, was_leader } => {
+            News::Crashed { node, was_leader, .. } => {
                 on(node, &|it| matches!(it.kind, EventKind::Crash { .. }))
                     && self.crashes.contains(&(node, was_leader))
             }
@@ -496,7 +496,7 @@ fn without_a_rule_the_caption_promises_nothing_and_reports_the_violation() {
 #[test]
 fn an_action_is_answered_at_once_and_stays_to_be_read_even_at_high_speed() {
     let (mut page, leader) = Page::led(1.0);
-    let crash = Statement::News(News::Crashed { node: leader, was_leader: true });
+    let crash = Statement::News(News::Crashed { node: leader, was_leader: true, had_successor: false });
     assert_eq!(page.after(ClusterMsg::Crash(leader.0)), crash);
     assert!((0..11).all(|_| page.frame().statement == crash));
     let next = page.play_until(|statement| *statement != crash);

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use mini_raft_core::lesson::Question;
 use mini_raft_core::raft::{Configuration, NodeId, Term};
 use mini_raft_core::sim::{Machine, Status, World};
+use mini_raft_core::time::Micros;
 use mini_raft_sim::servers::{configuration_of, has_lost_disk, works};
 
 use crate::analysis::crash::crash_loss;
@@ -45,6 +46,7 @@ pub(super) fn of_question(open: &OpenLesson, names: &Names) -> Vec<String> {
         Question::Forgotten(node) => sentences.extend(world.machine(node).and_then(stored_vote)),
         _ => {
             sentences.extend(timers(world));
+            sentences.extend(latencies(world));
             sentences.extend(open_votes(world));
             sentences.extend(messages(world, names));
             sentences.extend(extensions(world));
@@ -119,6 +121,33 @@ fn timers(world: &World) -> Option<String> {
     }
     (!timers.is_empty())
         .then(|| tr!("Time left on the election timers: {timers}.", timers = enumerated(&timers)))
+}
+
+/// Says how long messages take. That decides whether a request for votes arrives before the next timer runs out.
+fn latencies(world: &World) -> Vec<String> {
+    let usual = world.network().default_setup().latency;
+    let mut unusual: BTreeMap<(Micros, Micros), Vec<String>> = BTreeMap::new();
+    for (from, to, link) in world.network().links() {
+        if link.latency != usual {
+            unusual.entry(link.latency).or_default().push(format!("{from} → {to}"));
+        }
+    }
+    let mut sentences = vec![tr!("A message takes {time}.", time = time_range(usual))];
+    for (latency, links) in unusual {
+        sentences.push(tr!(
+            "On these links, a message takes {time}: {links}.",
+            time = time_range(latency),
+            links = enumerated(&links)
+        ));
+    }
+    sentences
+}
+
+fn time_range((shortest, longest): (Micros, Micros)) -> String {
+    if shortest == longest {
+        return text::span(shortest);
+    }
+    format!("{} – {}", text::span(shortest), text::span(longest))
 }
 
 /// Names the votes in the terms after the leader's.

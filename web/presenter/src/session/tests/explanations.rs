@@ -3,10 +3,15 @@
 use mini_raft_core::raft::{Body, Fact};
 use mini_raft_core::sim::{EventKind, NetworkPayload};
 use mini_raft_course::parts::Parts;
+use mini_raft_sim::servers::running;
 
 use super::*;
 use crate::analysis::health::Health;
+use crate::analysis::states::State;
 use crate::msg::Selection;
+use crate::panels::caption::narrator::Narrator;
+use crate::panels::caption::view::caption_view;
+use crate::panels::help::strings::LEGEND;
 use crate::panels::inspector::view::{Why, inspector_view, message_details};
 use crate::text;
 
@@ -41,8 +46,11 @@ fn why(session: &mut PageSession, selection: Selection) -> Why {
 fn an_entry_that_cannot_follow_a_safe_one_is_never_committed() {
     for (at_ms, is_doomed) in [(173, false), (179, true), (300, true)] {
         for index in [2, 3] {
-            let answer = why(&mut played(&[], OLD_LEADER, at_ms), Selection::Entry { node: 0, index }).answer;
+            let mut session = played(&[], OLD_LEADER, at_ms);
+            let answer = why(&mut session, Selection::Entry { node: 0, index }).answer;
             assert_eq!(answer.contains("will never be committed"), is_doomed, "{at_ms}: {answer}");
+            let risk = &inspector_view(&session, Parts::ALL).more[0].answer;
+            assert_eq!(risk.contains("nothing can save it"), is_doomed, "{at_ms}: {risk}");
         }
     }
 }
@@ -99,4 +107,60 @@ fn who_can_be_elected_depends_on_the_rules_of_the_run() {
         assert_eq!(session.analysis().health() == Health::NoMajority, is_stuck, "{without:?}");
         assert_eq!(played(without, steps, 900).world().leader().is_none(), is_stuck, "{without:?}");
     }
+}
+
+/// Each side of the partition has committed its own entry 2.
+#[test]
+fn a_server_that_committed_another_entry_does_not_know_this_one() {
+    let mut session = played(&["commit-majority"], OLD_LEADER, 300);
+    for (node, expected) in [(0, "node-0 knows it."), (1, "node-1 and node-2 know it.")] {
+        let answer = why(&mut session, Selection::Entry { node, index: 2 }).answer;
+        assert!(answer.starts_with(&format!("It is committed. {expected}")), "{answer}");
+    }
+}
+
+fn caption(session: &PageSession) -> String {
+    caption_view(&Narrator::default().update(session, 0.0, false), "", session).text
+}
+
+#[test]
+fn the_crash_of_an_old_leader_is_not_the_crash_of_the_leader() {
+    let mut session = played(&[], OLD_LEADER, 300);
+    session.update(ClusterMsg::Crash(0));
+    assert_eq!(caption(&session), "The old leader, node-0, has crashed.");
+}
+
+#[test]
+fn nothing_is_calm_while_a_server_without_a_vote_gets_no_heartbeats() {
+    let learner = r#"{"at_ms":100,"do":"members","learners":["node-2"]},
+        {"at_ms":200,"do":"partition","groups":[["node-0","node-1"],["node-2"]]}"#;
+    assert!(caption(&played(&[], learner, 900)).ends_with("no heartbeat gets through."));
+
+    let removed = played(&[], r#"{"at_ms":100,"do":"members","remove":["node-2"]}"#, 245);
+    assert_eq!(removed.analysis().states(), [State::HeartbeatOverdue { node: NodeId(2) }]);
+}
+
+#[test]
+fn a_pre_vote_starts_no_term_as_the_help_says_but_can_depose_a_leader() {
+    let json = r#"{"version":1,"nodes":3,"until_ms":1000,"config":{"pre_vote":true,"check_quorum":false},
+        "network":{"latency_ms":[5,5]},"steps":[{"at_ms":0,"do":"timeout","node":"node-0"},
+        {"at_ms":100,"do":"partition","groups":[["node-0"],["node-1","node-2"]]}]}"#;
+    let mut session = session();
+    session.update(Msg::OpenScenario(Box::new(Scenario::from_json(json).expect("a scenario"))));
+    session.update(PlaybackMsg::RunTo { at_us: 900_000 });
+    let leader = session.world().leading().expect("the majority has elected one");
+    let term = leader.current_term();
+    let successor = leader.id().0;
+    let follower = 3 - successor;
+    session.update(ClusterMsg::Crash(successor));
+    assert_eq!(session.world().leader(), Some(NodeId(0)));
+
+    session.update(ClusterMsg::Heal { from: follower, to: 0 });
+    session.update(ClusterMsg::TimeOut(follower));
+    session.update(PlaybackMsg::RunTo { at_us: 920_000 });
+    assert_eq!(session.world().leader(), None);
+    assert!(running(session.world()).all(|node| node.current_term() == term));
+    assert!(
+        LEGEND.iter().any(|(_, meaning)| meaning.get().ends_with("a pre-vote, which starts no new term"))
+    );
 }

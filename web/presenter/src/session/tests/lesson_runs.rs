@@ -151,6 +151,7 @@ fn a_handout_has_what_the_key_depends_on() {
         ("#practice=3", "cut in one direction: node-0 → node-1, node-0 → node-2, node-0 → node-4."),
         ("#lesson=3.2", "Cut links: node-0 – node-1,"),
         ("#lesson=1.2", "election timers: node-0 (73.7 ms), node-1 (9.2 ms)"),
+        ("#lesson=4.2", "A message takes "),
         ("#lesson=9.2", "has lost its disk"),
         ("#lesson=11.2", "the lease of node-0"),
         ("#lesson=13.2", "(old)"),

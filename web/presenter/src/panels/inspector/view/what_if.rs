@@ -4,7 +4,7 @@
 use mini_raft_core::raft::{Clause, EntryId, NodeId};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::ballot;
-use mini_raft_course::what_if::safety::log_guarantees_hold;
+use mini_raft_course::what_if::safety::{log_guarantees_hold, ruled_out_by};
 
 use super::Why;
 use super::entry::STAYS;
@@ -31,9 +31,10 @@ pub(super) fn would_lose(world: &World, machine: &Machine) -> Why {
 
 /// Answers whether this entry of a node's log can still be lost.
 pub(super) fn can_be_lost(world: &World, node: NodeId, id: EntryId) -> Why {
-    Why::new(
-        format!("Could entry {} still be lost?", id.index),
-        text::entry::risk(&fate(world, node, id)),
-        STAYS,
-    )
+    let answer = if ruled_out_by(world, id).is_some() {
+        "Yes: nothing can save it, whichever server is elected.".to_owned()
+    } else {
+        text::entry::risk(&fate(world, node, id))
+    };
+    Why::new(format!("Could entry {} still be lost?", id.index), answer, STAYS)
 }
