@@ -50,8 +50,8 @@ const CARD = { name: "card", selector: ".card.lesson" };
 /** The parts that docs/laboratory.md names. */
 const PARTS_OF_LABORATORY = [
   { name: "stage", selector: ".stage", labelAt: "bottom" },
-  { name: "caption", selector: ".caption", labelAt: "below" },
-  { name: "logs", selector: ".logs", labelAt: "below" },
+  { name: "caption", selector: ".words", labelAt: "bottom" },
+  { name: "logs", selector: ".logs", labelAt: "bottom" },
   { name: "requests", selector: ".request-place", labelAt: "above" },
   { name: "tabs", selector: ".side", labelAt: "bottom" },
   { name: "timeline", selector: ".timeline" },
@@ -160,10 +160,7 @@ async function openWithLabels(context, fragment, parts) {
 function drawLabel(element, { name, isSmall, labelAt = "top" }) {
   const colour = "#a21caf";
   const margin = isSmall ? 6 : 0;
-  const content = document.createRange();
-  content.selectNodeContents(element);
-  const hasOwnBox = getComputedStyle(element).display !== "contents";
-  const { left, top, width, height } = (hasOwnBox ? element : content).getBoundingClientRect();
+  const { left, top, width, height } = element.getBoundingClientRect();
   const outline = document.createElement("div");
   outline.id = `outline-${name}`;
   outline.style.cssText = `position: fixed; z-index: 1000; box-sizing: border-box; border: 3px solid ${colour}; border-radius: 6px;

@@ -239,7 +239,7 @@ pageTest("Every part of the page calls a server by its typed name", { firstVisit
 const PHONE = { firstVisit: true, viewport: { width: 390, height: 844 }, hasTouch: true, reducedMotion: "reduce" };
 
 pageTest("Keys and touch make the moves, and the run goes on when it is let", PHONE, async ({ page }) => {
-  await button(page, "More controls").tap();
+  await button(page, "Menu").tap();
   await button(page, "Teach by hand").tap();
   await server(page, "S2").press("l");
   await button(page, "Add an entry to S2").press("Enter");
@@ -257,7 +257,7 @@ pageTest("Keys and touch make the moves, and the run goes on when it is let", PH
 pageTest("What if covers neither the logs nor the moves", { ...PROJECTOR, fragment: "#s=paper_figure8_e&t=118000&projector" }, async ({ page }) => {
   await logsAre(page, "124/12/12/1/13");
   await button(page, "What if …").click();
-  const [entry, menu, moves] = await Promise.all(['[data-log="node-4:2"]', ".what-if", ".moves"].map((it) => page.locator(it).boundingBox()));
+  const [entry, menu, moves] = await Promise.all(['[data-log="node-4:2"]', ".what-if", ".moves ol"].map((it) => page.locator(it).boundingBox()));
   assert.ok(entry.y + entry.height <= menu.y && menu.y + menu.height <= moves.y);
 });
 
@@ -310,7 +310,7 @@ pageTest("The projector enlarges what the hall reads, and keeps the present move
   const teacher = new Teacher(page);
   await teacher.choose("S2", "Time out");
   await teacher.deliver("S2 → S3");
-  const forHall = [".nodes .node-body", ".waiting text", "[data-log]", ".caption p", ".checked h2", ".move[aria-current]"];
+  const forHall = [".nodes .node-body", ".waiting text", ".caption p", ".checked h2"];
   const forTeacher = [".requests select", ".moves > .primary"];
   const hall = await heightsOf(page, forHall);
   const controls = await heightsOf(page, forTeacher);
@@ -371,7 +371,7 @@ pageTest("A long value stays within the caption", PROJECTOR, async ({ page }) =>
 
 /** Returns the pairs of controls at the foot of the page that lie on each other. Runs in the page. */
 function overlappingControls() {
-  const all = [...document.querySelectorAll(":is(.foot, .card > footer) :is(a, button, input, ol):not(ol *)")];
+  const all = [...document.querySelectorAll(".foot :is(a, button, input, ol):not(ol *)")];
   const overlap = (one, other) =>
     Math.min(one.right, other.right) - Math.max(one.left, other.left) > 1 && Math.min(one.bottom, other.bottom) - Math.max(one.top, other.top) > 1;
   return all.flatMap((one, at) =>

@@ -52,7 +52,6 @@ for (const [screen, options, view] of [["Play", LAPTOP, "play"], ["the laborator
 
 for (const options of [LAPTOP, PHONE]) {
   pageTest(`No control takes the place of another at ${options.viewport.width} px`, { ...options, ...VISITOR }, async ({ page }) => {
-    await page.locator(".experiment").getByRole("button", { name: "Close" }).click();
     const controls = ["Split the network", "Heal all", "Undo"].map((name) => button(page, name));
     const places = () => Promise.all(controls.map(middleOf));
     const before = await places();
@@ -61,7 +60,7 @@ for (const options of [LAPTOP, PHONE]) {
       assert.equal(await page.locator('[data-cut="true"]').count(), cutLanes);
       assert.deepEqual(await places(), before);
     }
-    assert.ok(await isInSight(page.getByText("a link to cut it")));
+    assert.ok(await isInSight(page.getByText("two servers to cut it")));
   });
 }
 
@@ -84,7 +83,7 @@ for (const options of [LAPTOP, PHONE, { viewport: { width: 667, height: 375 } }]
       for (const top of [0, 10_000]) {
         await page.locator('[data-cuts="none"] > [data-link]').first().press("Enter");
         assert.ok(await heal.isEnabled(), link);
-        await page.locator("html, .beside, .logs-column").evaluateAll((boxes, top) => boxes.forEach((box) => box.scrollTo({ top })), top);
+        await page.evaluate((top) => scrollTo({ top }), top);
         assert.ok(await isInSight(heal), link);
         await pressAt(page, place);
         assert.equal(await page.locator('[data-cut="true"]').count(), 0, link);
@@ -95,22 +94,71 @@ for (const options of [LAPTOP, PHONE, { viewport: { width: 667, height: 375 } }]
   });
 }
 
-pageTest("Try this gives way to the visitor's own split and to a projector, and opens again", { ...LAPTOP, ...VISITOR }, async ({ page }) => {
+pageTest("Try this waits during the visitor's own split, and only a click closes it", { ...LAPTOP, ...VISITOR }, async ({ page }) => {
   const card = page.locator(".experiment");
-  for (const state of ["detached", "visible"]) {
+  const heading = (expanded) => card.getByRole("button", { name: /^Try this/, expanded });
+  for (const isOpen of [false, true]) {
     await page.keyboard.press("z");
-    await card.waitFor({ state });
+    await heading(isOpen).waitFor();
   }
+  const box = await card.boundingBox();
   await button(page, "Split the network").click();
-  await card.waitFor({ state: "detached" });
+  await button(page, "Heal the links").waitFor();
+  assert.equal(await card.locator(".primary").count(), 0);
+  assert.deepEqual(await card.boundingBox(), box);
   await page.reload();
-  await page.locator('[data-cut="true"]').first().waitFor({ state: "attached" });
-  await button(page, "Heal all").click();
+  const place = await middleOf(heading(true));
+  await pressAt(page, place);
   await page.reload();
-  await page.locator('.experiments-open[aria-expanded="false"]').waitFor();
-  await button(page, "Split the network").click();
-  await button(page, "Try this …").click();
-  await card.getByRole("button", { name: "Heal the links" }).waitFor();
+  assert.deepEqual(await middleOf(heading(false)), place);
+  await pressAt(page, place);
+  await button(page, "Heal the links").waitFor();
+});
+
+pageTest("A second tap on Send sends again, and the form stays until it is closed", { ...PHONE, ...VISITOR, speed: 60 }, async ({ page }) => {
+  await play(page);
+  await leader(page);
+  await pause(page);
+  await button(page, "Request").tap();
+  const place = await middleOf(button(page, "Send"));
+  for (const next of ["Paris", "Rome"]) {
+    await pressAt(page, place);
+    assert.equal(await page.getByRole("textbox", { name: "Value" }).inputValue(), next);
+  }
+  assert.equal(await page.locator('[data-role="down"]').count(), 0);
+  await button(page, "Crash node-0").tap();
+  assert.deepEqual(await middleOf(button(page, "Send")), place);
+  await button(page, "Request").tap();
+  assert.ok(await button(page, "Send").isHidden());
+});
+
+for (const options of [LAPTOP, PHONE]) {
+  pageTest(`No state of a run moves a control of the bar at ${options.viewport.width} px`, { ...options, ...VISITOR, speed: 0 }, async ({ page, openPage }) => {
+    const places = () => page.locator(".foot :is(.tool, .primary):visible").evaluateAll((all) => all.map((it) => it.getBoundingClientRect().toJSON()));
+    for (const [link, names] of [
+      ["#s=default&t=320000&view=play", ["Play", "Split the network", "Pause", "Crash node-0", "Heal all", "Undo"]],
+      ["#s=default&t=330000&view=laboratory", ["Split the network", "Undo", "Crash node-0"]],
+      ["#s=paper_figure8_d&view=play", ["Next", "Crash S2", "Undo"]],
+      ["#faq=split-brain", ["Back", "Crash node-0"]],
+      ["#lesson=1.5", ["Hint", "Show me"]],
+    ]) {
+      await openPage(link);
+      await page.evaluate(() => scrollTo(0, 0));
+      const before = await places();
+      assert.ok(before.length >= 4, link);
+      for (const name of names) {
+        await button(page, name).click();
+        const moved = (await places()).map(({ x, y }, position) => Math.hypot(x - before[position].x, y - before[position].y) > 1);
+        assert.deepEqual(moved, before.map(() => false), `${name} in ${link}`);
+      }
+    }
+  });
+}
+
+pageTest("Logs and Data are there before the first entry", { ...LAPTOP, ...VISITOR }, async ({ page }) => {
+  assert.equal(await page.locator("[data-log]").count(), 0);
+  for (const name of ["Logs", "Data"]) assert.ok(await isInSight(page.getByRole("columnheader", { name })), name);
+  assert.ok(await isInSight(page.locator(".slot").last()));
 });
 
 pageTest("A phone ignores the projector of a link", { ...PHONE, ...VISITOR, fragment: "#projector" }, async ({ page }) => {
@@ -130,7 +178,7 @@ for (const [options, least] of [[LAPTOP, 15], [HALL, 24]]) {
     await holds(page, "age", "Ada");
     await pause(page);
     await eventually(page, "the table", () => document.querySelector(".data-table"));
-    for (const value of [page.locator(".lower-line").last(), page.locator('[data-kv="node-4:age"]')]) {
+    for (const value of [page.locator(".entry-value").last(), page.locator('[data-kv="node-4:age"]')]) {
       assert.ok((await value.evaluate((element) => parseFloat(getComputedStyle(element).fontSize))) >= least);
       assert.ok(await isInSight(value));
     }

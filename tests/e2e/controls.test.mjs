@@ -126,7 +126,7 @@ async function swipeAroundNode(page) {
 }
 
 pageTest("A loop that a finger draws around a node isolates it", { ...PHONE, ...AFTER_ELECTION }, async ({ page }) => {
-  await page.getByRole("button", { name: "Partition the network" }).tap();
+  for (const name of ["More controls", "Draw a split"]) await page.getByRole("button", { name }).tap();
   await swipeAroundNode(page);
   await eventually(page, "node-2 is alone", () => {
     return document.querySelectorAll("[data-link][data-cut='true']").length === 8;

@@ -11,7 +11,7 @@ pageTest("A student breaks a rule, and sees why it is there", async ({ page, ope
   assert.deepEqual(await accessibilityFindings(page), []);
   await dialog.getByRole("button", { name: /vote for two candidates/ }).click();
 
-  const card = page.locator(".case");
+  const card = page.locator(".case, .foot");
   const press = (name) => card.getByRole("button", { name, exact: true }).click();
   const isBroken = (is) => (document.querySelector("[data-checks]").dataset.violations !== "0") === is;
   await eventually(page, "three cards", () => document.querySelectorAll(".case-cards li").length === 3);
@@ -36,24 +36,24 @@ pageTest("A student breaks a rule, and sees why it is there", async ({ page, ope
 });
 
 pageTest("Without the rule of Figure 8, the run goes on until somebody is harmed", { fragment: "#break=commit-only-current-term" }, async ({ page }) => {
-  const card = page.locator(".case");
+  const card = page.locator(".case, .foot");
   for (const name of ["See it break", "Show a run with harm", "See it break"]) {
     await card.getByRole("button", { name, exact: true }).click();
   }
   await card.getByText(/This breaks a guarantee: state machine safety/i).waitFor();
   await eventually(page, "the last card is in sight", () => {
-    const { scrollTop, clientHeight, scrollHeight } = document.querySelector(".case .lesson-now");
-    return scrollHeight - scrollTop - clientHeight < 2;
+    const [card, form] = [".case-cards > li:last-child", ".requests"].map((part) => document.querySelector(part).getBoundingClientRect());
+    return card.top >= 0 && card.bottom <= form.top + 1;
   });
 });
 
 pageTest("The worker finds a run that lacks two rules", { fragment: "#break=one-vote-per-term,commit-majority" }, async ({ page }) => {
-  await page.locator(".case").getByRole("button", { name: "See it break" }).click();
+  await page.locator(".case, .foot").getByRole("button", { name: "See it break" }).click();
   await eventually(page, "a law is broken", () => document.querySelector("[data-checks]").dataset.violations !== "0");
 });
 
 pageTest("A rule that only keeps the cluster moving says so, and shows what its absence costs", { fragment: "#break=pre-vote-sets-no-timer" }, async ({ page }) => {
-  const card = page.locator(".case");
+  const card = page.locator(".case, .foot");
   await card.getByText("Nobody gets a wrong answer").waitFor();
   await card.getByText("but nobody leads").waitFor();
   assert.ok(await card.getByRole("button", { name: "Find another" }).isDisabled());

@@ -2,20 +2,12 @@
 
 import { overlaps } from "./overlaps.mjs";
 
-/** Puts `look`, `walk` and `excess` into the window of a page. `translate` gives the names of buttons in the page's language. */
+/** Puts `look` and `walk` into the window of a page. `translate` gives the names of buttons in the page's language. */
 export function installWalk(page, translate = (english) => english) {
   const names = Object.fromEntries(["Finish the course", "Hint"].map((name) => [name, translate(name)]));
   return page.evaluate(`
     window.look = () => [...(${cutWords})(), ...(${overlaps})(), ...(innerWidth < innerHeight || innerHeight <= 560 ? (${lookAtSmallWindow})() : [])];
-    window.excess = ${excess};
     window.walk = (answers) => (${walk})(${JSON.stringify(names)}, answers); 0`);
-}
-
-/** Returns by how many pixels the page is longer than its window. An upright window may scroll to the table of data. */
-export function excess() {
-  const table = innerWidth < innerHeight ? document.querySelector(".data-table") : null;
-  const allowed = Math.ceil(table?.getBoundingClientRect().height ?? 0);
-  return Math.max(0, document.documentElement.scrollHeight - innerHeight - allowed);
 }
 
 /** Returns the words that reach out of their button, or out of a box that does not scroll. */
@@ -50,20 +42,20 @@ function lookAtSmallWindow() {
   const name = (it) => `${it.getAttribute("class") ?? it.localName} “${it.textContent.slice(0, 24)}”`;
   const root = document.documentElement;
   if (root.scrollWidth > innerWidth) faults.push("the page scrolls sideways");
-  for (const box of all(".beside, .logs-column, .log-scroll, .lesson-body, .lesson-say, .lesson-now")) {
+  for (const box of all(".beside, .logs-column, .log-scroll, .lesson-say, .lesson-now")) {
     if (getComputedStyle(box).overflowY !== "visible" && box.scrollHeight > box.clientHeight + 3) faults.push(`${name(box)} hides its end`);
   }
 
   const isTiny = innerHeight <= 256;
-  for (const part of isTiny ? all(".foot, .card > footer, .experiment, .requests, .inspector, .faq-answer, .notices") : []) {
+  for (const part of isTiny ? all(".foot, .lesson-help, .experiment, .requests, .inspector, .faq-answer, .notices") : []) {
     if (/fixed|sticky/.test(getComputedStyle(part).position)) faults.push(`${name(part)} is pinned`);
   }
   for (const server of all(".node-body")) if (server.getBoundingClientRect().width < 40) faults.push("a server is too small to hit");
 
-  const pinned = ".card > footer > button, .foot button:not(li > *)";
+  const pinned = ".foot button:not(li > *)";
   const words = ".caption p, .experiment, .notice, .faq-answer > p, .card h2, .lesson-say, .lesson-list > li, .lesson-question label, .lesson-status button";
   const scrolled = scrollY;
-  for (const part of all(`${pinned}, ${words}, .node-body, .stage-actions > button, .log-row > .log-name`)) {
+  for (const part of all(`${pinned}, ${words}, .node-body, .log-row > .log-name`)) {
     // What is pinned must be in sight at the top of the page. A reader scrolls to the rest.
     const { y, height } = part.getBoundingClientRect();
     scrollTo(0, part.matches(pinned) && !isTiny ? 0 : scrollY + y - Math.max(0, (innerHeight - height) / 4));
@@ -91,18 +83,19 @@ function lookAtSmallWindow() {
 
 /**
  * Shows every page of every step, and every hint. It answers as `answers` says, and otherwise marks everything. Returns the
- * faults, the right answers, the verdicts, the number of pages, and the ordinary cards that make the page scroll.
+ * faults, the right answers, the verdicts, and the number of pages.
  */
 async function walk(names, answers = {}) {
-  const found = { faults: [], right: {}, verdicts: [], pages: 0, long: [] };
+  const found = { faults: [], right: {}, verdicts: [], pages: 0 };
   const one = (selector) => document.querySelector(`.lesson ${selector}`);
   const all = (selector) => [...document.querySelectorAll(`.lesson ${selector}`)];
   const named = (name) => all("button:not(.lesson-place)").find((button) => button.textContent === names[name]);
   const frame = () => new Promise((drawn) => requestAnimationFrame(drawn));
+  const content = () => all("").map((part) => part.outerHTML).join("");
   const click = async (button) => {
-    const before = one("").outerHTML;
+    const before = content();
     button.click();
-    while (one("").outerHTML === before) {
+    while (content() === before) {
       // The essentials end with a dialog.
       document.querySelector("#ending[open] .primary")?.click();
       await frame();
@@ -113,7 +106,6 @@ async function walk(names, answers = {}) {
   };
   const check = async () => {
     found.pages++;
-    if (one("").dataset.page === "card" && window.excess() > 1) found.long.push(`${location.hash} “${one(".lesson-say").textContent.slice(0, 24)}”: ${window.excess()} px`);
     found.faults.push(...window.look().map((fault) => `${location.hash} ${one("").dataset.page}: ${fault}`));
     await window.onPage?.(`${location.hash} ${one("").dataset.page}`);
   };
@@ -133,7 +125,7 @@ async function walk(names, answers = {}) {
         if (input.type === "number") Object.assign(input, { value: right?.number ?? "9" }).dispatchEvent(new Event("input", { bubbles: true }));
         else if (!right || (input.name === "prediction" && !one(".decision") ? right.marks[position] : input.type === "radio" && !one(`[name="${input.name}"]:checked`))) input.click();
       }
-      scrollTo(0, window.excess());
+      scrollTo(0, document.documentElement.scrollHeight);
       await click(one(".lesson-next"));
       continue;
     }

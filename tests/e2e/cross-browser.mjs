@@ -105,7 +105,7 @@ async function closesLists(page) {
 }
 
 async function showsPlayAndLearn(page) {
-  const fits = () => document.documentElement.scrollWidth <= innerWidth && document.documentElement.scrollHeight <= innerHeight;
+  const fits = () => document.documentElement.scrollWidth <= innerWidth && [".words", ".foot"].every((part) => document.querySelector(part).getBoundingClientRect().bottom <= innerHeight + 1);
   await page.click('nav a[href*="view=play"]');
   await page.click('[aria-label^="Crash node-"]');
   await page.until("the caption speaks", () => document.querySelector(".caption")?.textContent);
@@ -134,7 +134,6 @@ async function playsAnimation(page) {
   }
 }
 
-/** A projector magnifies the card with CSS `zoom`, for which browsers report different rectangles. */
 async function placesTooltips(page, site) {
   await page.open(`${site.url}?projector#lesson=1&projector`);
   const { x, y } = await page.until("a term", () => {

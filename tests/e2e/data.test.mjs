@@ -61,18 +61,21 @@ for (const [screen, viewport, view] of [
   });
 }
 
-pageTest("The table appears with the second key, whose value lights up", { viewport: LAPTOP }, async ({ page }) => {
+pageTest("A second key moves nothing, and its value lights up", { viewport: LAPTOP }, async ({ page }) => {
   await openRun(page, KEYS);
   await goTo(page, 305);
-  await page.locator(".data-table").waitFor({ state: "detached" });
+  const parts = [".logs", ".data-table", '[data-kv="node-0:city"]', ".request"];
+  const places = () => Promise.all(parts.map((part) => page.locator(part).boundingBox()));
+  const before = await places();
   await goTo(page, 370);
   await page.locator('.just-applied[data-kv="node-0:name"]').waitFor();
+  assert.deepEqual(await places(), before);
   assert.equal(await page.locator('.just-applied[data-kv="node-0:city"]').count(), 0);
 });
 
 pageTest("Of many keys, the last ones are shown, and each value has one element", { viewport: LAPTOP }, async ({ page }) => {
   const keys = [..."abcdefgh"];
-  const shown = () => page.locator(".data-key").allTextContents();
+  const shown = async () => (await page.locator(".data-key").allTextContents()).sort();
   const names = () => page.locator('[data-kv^="node-0:"]').evaluateAll((all) => all.map((value) => value.dataset.kv).sort());
   const expected = keys.map((key) => `node-0:${key}`);
   await openRun(page, keys);

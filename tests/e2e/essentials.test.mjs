@@ -38,7 +38,7 @@ pageTest("Five servers elect a leader, and keep their values through a crash and
 
 pageTest("A student answers the question of the first lesson, and solves its task", { ...VISITOR, fragment: "#lesson=1" }, async ({ page }) => {
   const proceedTo = async (kind) => {
-    while ((await card(page).getAttribute("data-page")) !== kind) await proceed(page);
+    while ((await card(page).first().getAttribute("data-page")) !== kind) await proceed(page);
   };
   await proceedTo("question");
   await card(page).getByRole("radio").first().check();

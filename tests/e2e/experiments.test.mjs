@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { installWalk } from "./course-walk.mjs";
 import { pageTest } from "./harness.mjs";
-import { assertSafe, holds, speed, viewIs } from "./page-actions.mjs";
+import { assertSafe, holds, isInSight, speed, viewIs } from "./page-actions.mjs";
 
 const VISITOR = { firstVisit: true, reducedMotion: "reduce" };
 
@@ -54,7 +54,7 @@ async function followCard(page, press) {
     }
     results.add(await card.locator(".experiment-success", { hasText: "✓" }).textContent());
     assert.deepEqual(await page.evaluate(() => window.look()), [], await card.textContent());
-    assert.equal(await page.evaluate(() => window.excess()), 0, await card.textContent());
+    assert.ok(await isInSight(card), await card.textContent());
     if (dot === dots[4]) await holds(page, "city", "Seoul");
   }
   for (const name of ["Send Paris", "Send Rome"]) assert.ok(pressed.includes(name), `a double press took two steps: ${pressed}`);

@@ -174,7 +174,7 @@ pageTest("Keys switch on the overlays for safe entries and for entries that a cr
 });
 
 pageTest("On a phone, the overlays can be switched on, and fit", { ...PHONE, ...AFTER_COMMIT, colorScheme: "dark" }, async ({ page }) => {
-  await page.getByRole("button", { name: "What if …" }).tap();
+  for (const name of ["More controls", "What if …"]) await page.getByRole("button", { name }).tap();
   for (const name of ["Who could win an election", "Which entries are safe", "What a crash would lose"]) {
     await page.getByRole("checkbox", { name }).tap();
   }

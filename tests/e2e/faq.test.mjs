@@ -41,8 +41,8 @@ pageTest("A phone finds an answer with one word, shows it with its run, and keep
   await focusReaches(page, "#faq-question");
   // With reduced motion, the run opens at its key moment.
   await page.locator(".caption p", { hasText: "node-4 is back with term 5" }).waitFor();
-  const parts = [".stage", ".caption", ".faq-answer > p", ".foot"];
-  const [stage, caption, words, foot] = await Promise.all(parts.map((part) => page.locator(part).boundingBox()));
+  const parts = [".stage", ".caption", ".faq-answer > p b", ".foot"];
+  const [stage, caption, words, foot] = await Promise.all(parts.map((part) => page.locator(part).first().boundingBox()));
   assert.ok(stage.y >= 0 && caption.y + caption.height <= words.y + 1 && words.y + words.height <= foot.y, "all three are in sight");
   const question = await answer.getByRole("heading").textContent();
 
@@ -124,7 +124,7 @@ pageTest("The answer about Figure 8 leads to its page of the paper, and to the p
   await answer.waitFor();
 });
 
-pageTest("A phone shows an answer's first sentence below the tallest pictures", PHONE, async ({ page }) => {
+pageTest("A phone shows the caption of an answer together with the tallest pictures", PHONE, async ({ page }) => {
   const tallest = [
     ["figure-8&t=78000", "Figure 8", ".log-below .entry"],
     ["commit-then-crash&t=323000", "commits and dies", ".has-reason #faq-question"],
@@ -137,9 +137,9 @@ pageTest("A phone shows an answer's first sentence below the tallest pictures", 
     await page.evaluate((link) => (location.hash = `faq=${link}`), link);
     await page.locator("#faq-question", { hasText: words }).waitFor();
     await page.locator(picture).first().waitFor();
-    await eventually(page, `the answer about ${words} above the buttons`, () => {
+    await eventually(page, `the picture about ${words} above the buttons`, () => {
       const box = (selector) => document.querySelector(selector).getBoundingClientRect();
-      return box(".faq-answer p b").bottom <= box(".learn-more button").top;
+      return box(".caption").bottom <= box(".foot").top && Math.min(box(".logs").bottom, box(".stage-foot").bottom) <= box(".foot").top;
     });
   }
 });

@@ -48,22 +48,6 @@ pageTest("The caption tells the news of a run with other settings", { ...LAPTOP,
   assert.ok(await isInSight(news));
 });
 
-pageTest("A short description takes only its own height from the panel", { ...LAPTOP, ...AFTER_COMMIT }, async ({ page }) => {
-  await tab(page, "Network");
-  const nodes = page.getByRole("textbox", { name: "Nodes" });
-  await nodes.fill("3");
-  await nodes.press("Enter");
-  await pause(page);
-  await goTo(page, 2_000);
-  await page.locator(".has-data .hint", { hasText: "other settings" }).waitFor();
-  await eventually(page, "its words fill the room between the panel and the foot", () => {
-    const range = new Range();
-    range.selectNodeContents(document.querySelector(".hint"));
-    const [panel, words, foot] = [document.querySelector(".side"), range, document.querySelector(".foot")].map((part) => part.getBoundingClientRect());
-    return [words.top - panel.bottom, foot.top - words.bottom].every((gap) => gap >= 0 && gap < 10);
-  });
-});
-
 pageTest("The seven logs of Figure 7 fit beside the panel", { viewport: { width: 1280, height: 650 }, fragment: "#s=replicate_figure7_logs_converge&t=309000" }, async ({ page }) => {
   await page.locator('[data-log$=":12"]').waitFor();
   await frame(page);

@@ -5,11 +5,9 @@ import { frame, leader, paused } from "./page-actions.mjs";
 /** Returns what `look` of course-walk.mjs has found on the way. `seen` gets the name of each place. */
 export async function tour(page, seen = () => {}) {
   const faults = [];
-  let mayScroll = false;
   const look = async (place, isCovered = false) => {
     await frame(page);
     const found = await page.evaluate(() => window.look());
-    if (!mayScroll && (await page.evaluate(() => window.excess() > 1))) found.push("the page scrolls");
     // A menu or a dialog covers the page on purpose.
     const isMeant = (fault) => isCovered && fault.includes(" is under ");
     faults.push(...found.filter((fault) => !isMeant(fault)).map((fault) => `${place}: ${fault}`));
@@ -46,7 +44,6 @@ export async function tour(page, seen = () => {}) {
   await playUntil(() => leader(page, { not: [first.name] }));
   await look("the next leader");
 
-  mayScroll = true;
   await open("view=learn");
   await look("Learn");
   for (const link of [1, 2, 3, 4, 5, 6].flatMap((number) => [`practice=${number}`, `decide=${number}`])) {

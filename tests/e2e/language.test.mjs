@@ -131,7 +131,7 @@ pageTest("It keeps the step and the answers, which are stored alike in every lan
     await frame(page);
     return page.evaluate(() => localStorage["mini-raft.lessons"]);
   };
-  const card = (page) => page.locator(".lesson").innerText();
+  const card = (page) => page.locator(".lesson").allInnerTexts().then((parts) => parts.join("\n"));
   const english = await newProfile();
   await english.openPage("#questions=1.3");
   await addMadeUpLanguage(context, url);

@@ -2,7 +2,7 @@
 
 import { frame, paused, useTool } from "./page-actions.mjs";
 
-/** The card of a lesson. */
+/** The parts of the card of a lesson: its words, its choices or goals, and its buttons. */
 export const card = (page) => page.locator(".lesson");
 
 /** The dialog with all lessons. */
@@ -19,7 +19,7 @@ export const says = (page, text) => card(page).getByText(text).first().waitFor()
 export const pageIs = (page, kind) => page.locator(`.lesson[data-page="${kind}"]`).waitFor();
 
 /** Waits until the card has a task that is neither solved nor failed, and that the student does alone. */
-export const taskIsOpen = (page) => page.locator('.lesson-status[data-state="open"]').getByRole("button", { name: "Show me" }).waitFor();
+export const taskIsOpen = (page) => page.locator('.lesson-status[data-state="open"]').getByRole("button", { name: "Show me", disabled: false }).waitFor();
 
 /** Presses the main button, and waits for as long as the run plays. */
 export async function proceed(page) {

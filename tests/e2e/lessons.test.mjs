@@ -3,11 +3,12 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
-import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { installWalk } from "./course-walk.mjs";
+import { accessibilityFindings, eventually, pageTest, sweep } from "./harness.mjs";
 import { card, course, openCourse, pageIs, predict, press, proceed, says, taskIsOpen } from "./lesson-actions.mjs";
 import { becomes, choose, chooseScenario, cutIs, frame, menu, paused, play, pointOnLane, select, send, speed, switchView, time } from "./page-actions.mjs";
 
-const kind = (page) => card(page).getAttribute("data-page");
+const kind = (page) => card(page).first().getAttribute("data-page");
 const CURRENT_PAGE = ".lesson-steps [aria-current]";
 const pageName = (page) => page.locator(CURRENT_PAGE).getAttribute("aria-label");
 
@@ -145,7 +146,7 @@ pageTest("By keyboard, the main button keeps the focus, and the form is a few ke
   await isAt(".lesson-next");
 
   await openPage("#lesson=2.5");
-  await card(page).getByRole("button", { name: "Show everything" }).focus();
+  await page.locator(".lesson-next").focus();
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
   await isAt(".request *");
@@ -203,79 +204,11 @@ pageTest("The progress is saved as a file, and opened in another browser", { fra
   await eventually(other, "the step after the question", () => location.hash === "#lesson=1.3");
 });
 
-pageTest("Nothing of any card is cut off on a laptop or a projector", { fragment: "#lesson=0" }, async ({ page }) => {
-  const cards = await page.evaluate(copyAllCards);
-  assert.ok(cards.length > 200, `only ${cards.length} cards`);
-  await page.setViewportSize({ width: 1366, height: 650 });
-  assert.deepEqual(await page.evaluate(cutOff, cards), []);
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await page.keyboard.press("z");
-  await page.locator("[data-projector]").waitFor();
-  await frame(page);
-  assert.deepEqual(await page.evaluate(cutOff, cards), []);
-});
-
-/** Goes through the course, marks every choice, and asks for every hint. Returns a copy of each card that it sees. */
-async function copyAllCards() {
-  const cards = [];
-  const one = (selector) => document.querySelector(`.lesson ${selector}`);
-  const all = (selector) => [...document.querySelectorAll(`.lesson ${selector}`)];
-  const named = (name) => all("button").find((button) => button.textContent === name);
-  const click = async (button) => {
-    const before = one("").outerHTML;
-    cards.push({ html: before, panels: document.querySelector(".page").dataset.panels });
-    button.click();
-    while (one("").outerHTML === before) {
-      // The essentials end with a dialog.
-      document.querySelector("#ending[open] .primary")?.click();
-      await new Promise((drawn) => requestAnimationFrame(drawn));
-    }
-  };
-  while (!named("Finish the course")) {
-    const { page } = one("").dataset;
-    if (one("form")) {
-      for (const input of all("input")) {
-        if (input.type !== "number") input.click();
-        else Object.assign(input, { value: "9" }).dispatchEvent(new Event("input", { bubbles: true }));
-      }
-      await click(one(".lesson-next"));
-      continue;
-    }
-    while (page === "task" && !/Hint (\d) of \1/.test(one("").textContent)) await click(named("Hint"));
-    const next = one(".lesson-steps li:has([aria-current]) + li button");
-    await click(next && one(".lesson-place").textContent.startsWith("Lesson") ? next : one(".lesson-next"));
-  }
-  return [...cards, { html: one("").outerHTML, panels: "few" }];
-}
-
-/** Shows each copy in place of the card. Returns those that do not fit, a task with the longest verdict. */
-function cutOff(cards) {
-  const [page, original] = [document.querySelector(".page"), document.querySelector(".lesson")];
-  const shown = page.dataset.panels;
-  const stageHeight = () => document.querySelector(".ring").getBoundingClientRect().height;
-  original.style.display = "none";
-  const found = cards.flatMap(({ html, panels }) => {
-    page.dataset.panels = panels;
-    // The page's policy ignores the attribute `style`, so the copy gets its styles as properties.
-    original.after(Document.parseHTMLUnsafe(html.replaceAll(' style="', ' data-style="')).querySelector(".lesson"));
-    const copy = original.nextElementSibling;
-    for (const styled of copy.querySelectorAll("[data-style]")) styled.style.cssText = styled.dataset.style;
-    const status = copy.querySelector('.lesson-status[data-state="open"] > div');
-    if (status) status.innerHTML = '<p class="lesson-state" data-state="failed">It cannot be done from here any more.</p>';
-    const excess = (box) => Math.max(box.scrollHeight - box.clientHeight, box.scrollWidth - box.clientWidth);
-    const below = document.documentElement.scrollHeight - innerHeight;
-    // A card must not take its room from the stage either.
-    const besideCard = stageHeight();
-    const say = copy.querySelector(".lesson-say");
-    const words = [...(say?.childNodes ?? [])];
-    say?.replaceChildren();
-    const takenFromStage = stageHeight() - besideCard;
-    say?.replaceChildren(...words);
-    const pixels = Math.max(below, takenFromStage, excess(copy), ...[...copy.querySelectorAll("header, footer, .lesson-say, .lesson-now")].map(excess));
-    copy.remove();
-    return pixels > 1 ? [`${copy.querySelector("header").textContent} (${copy.dataset.page}): ${pixels} px`] : [];
+for (const [screen, viewport, flag] of sweep([["laptop", { width: 1366, height: 650 }, ""], ["projector", { width: 1280, height: 720 }, "&projector"]])) {
+  pageTest(`Nothing of any card is cut off on a ${screen}`, { viewport, fragment: `#lesson=0${flag}`, reducedMotion: "reduce", frameMs: 0 }, async ({ page }) => {
+    await installWalk(page);
+    const { faults, pages } = await page.evaluate(() => window.walk());
+    assert.deepEqual(faults, []);
+    assert.ok(pages > 200, `only ${pages} cards`);
   });
-  original.style.display = "";
-  page.dataset.panels = shown;
-  return found;
 }

@@ -68,7 +68,7 @@ pageTest("On a phone, an answer leaves both sides of a broken promise in sight",
 });
 
 pageTest("On a phone, Send and the servers are in sight together", { viewport: PHONE, fragment: "#s=default&t=900000&view=play" }, async ({ page }) => {
-  await page.getByRole("button", { name: "Send …" }).click();
+  await page.getByRole("button", { name: "Request" }).click();
   await areInSight(page, "[data-node], .request");
 });
 

@@ -14,7 +14,7 @@ const unfolded = (page, entry) => page.locator(`.log-row > [data-log="${entry}"]
 /** Returns the words that are cut off, or "scrolls". */
 function cutOff(page) {
   return page.locator(".log-scroll").evaluate((strip) => {
-    const parts = [strip, ...strip.querySelectorAll(".upper-line, .lower-line, .snapshot")];
+    const parts = [strip, ...strip.querySelectorAll(".entry-key, .entry-value, .snapshot")];
     return parts.filter((part) => part.scrollWidth > part.clientWidth + 1).map((part) => (part === strip ? "scrolls" : part.textContent));
   });
 }
@@ -95,11 +95,12 @@ pageTest("The entry under the mouse stays in place while the logs grow, until th
 for (const [screen, options, view] of [["Play", LAPTOP, "play"], ["the laboratory", LAPTOP, "laboratory"], ["a phone", PHONE, "play"]]) {
   pageTest(`Removed entries cover no entry and move no row in ${screen}`, { ...options, fragment: `#s=replicate_fast_backtrack&t=1066000&view=${view}` }, async ({ page }) => {
     const line = page.locator(".log-removal");
-    await line.filter({ hasText: "node-0 removed at 2–55" }).waitFor();
+    await line.filter({ hasText: "removed by node-0" }).waitFor();
     await frame(page);
-    const [logs, withEntries] = [await page.locator(".log-scroll").boundingBox(), await line.boundingBox()];
+    const [logs, withEntries] = [await page.locator(".log-row").last().boundingBox(), await line.boundingBox()];
     assert.ok(withEntries.y >= logs.y + logs.height - 1);
-    assert.equal(await page.locator('.log-scroll [data-look="removed"]').count(), 0);
+    const [removed, replacing] = await Promise.all([line.locator(".entry").first(), unfolded(page, "node-0:2")].map((entry) => entry.boundingBox()));
+    assert.ok(Math.abs(removed.x - replacing.x) < 1, "it stands under its index");
     await line.evaluate((line) => line.replaceChildren());
     assert.deepEqual(await line.boundingBox(), withEntries);
   });
@@ -142,7 +143,7 @@ pageTest("A selected write shows all of its condition, and the logs do not scrol
   await entry.filter({ hasText: `if it is ${LONG_VALUE}` }).waitFor();
   await frame(page);
   const overflows = (part) => part.scrollWidth > part.clientWidth + 1 || part.scrollHeight > part.clientHeight + 3;
-  assert.equal(await entry.locator(".lower-line").evaluate(overflows), false);
+  assert.equal(await entry.locator(".entry-value").evaluate(overflows), false);
   assert.equal(await entry.evaluate(overflows), false);
   assert.ok(!(await cutOff(page)).includes("scrolls"));
 });

@@ -73,7 +73,7 @@ export function panelOverlaps() {
   };
   const boxes = (parent, selector) =>
     [...parent.querySelectorAll(selector)].filter((it) => it.checkVisibility()).map((it) => ({ name: it.className || it.localName, box: it.getBoundingClientRect() }));
-  compare(boxes(document, ".stage, .caption, .hint, .logs.in-laboratory, .stage-foot, .data-table, .side"));
+  compare(boxes(document, ".stage, .caption, .hint, .logs, .stage-foot, .data-table, .side"));
 
   const panel = document.querySelector("[role=tabpanel]:not([hidden])");
   if (panel.scrollWidth > panel.clientWidth) faults.push("the panel scrolls sideways");

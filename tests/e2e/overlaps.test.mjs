@@ -4,7 +4,6 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 
-import { excess } from "./course-walk.mjs";
 import { pageTest, sweep } from "./harness.mjs";
 import { overlaps, panelOverlaps } from "./overlaps.mjs";
 import { frame } from "./page-actions.mjs";
@@ -38,10 +37,6 @@ async function visit({ scenarios, lessons, language }) {
     found.moments++;
     found.badges += all("[data-picture=count], [data-picture=tag]").length;
     const faults = window.overlaps();
-    // A notice may make Play longer than its window.
-    const notice = document.querySelector(".notices").offsetHeight;
-    const excess = window.excess() - notice;
-    if (document.documentElement.dataset.view === "play" && excess > 1) faults.push(`Play has ${excess} px too many`);
     found.faults.push(...faults.map((fault) => `${place}: ${fault}`));
     await window.onPage?.(place);
   };
@@ -95,7 +90,7 @@ for (const [name, { fragment = "#view=play", ...screen }] of sweep(Object.entrie
     const options = { ...screen, fragment: `${fragment}&lang=${language}`, firstVisit: true, reducedMotion: "reduce", speed: 55, frameMs: 0 };
     pageTest(`Nothing on the stage overlaps on ${name}, in ${language}`, options, async ({ page }) => {
       assert.ok(language === "en" || (await page.evaluate(hasChineseFont)), "no Chinese font is installed: see scripts/setup.sh browser");
-      await page.evaluate(`window.overlaps = ${overlaps}; window.excess = ${excess}; 0`);
+      await page.evaluate(`window.overlaps = ${overlaps}; 0`);
       const { faults, moments, badges } = await page.evaluate(visit, { scenarios: SCENARIOS, lessons: LESSONS, language });
       assert.deepEqual(faults, []);
       assert.ok(moments > 150 && badges > 50, `${badges} badges in ${moments} moments`);
@@ -105,7 +100,8 @@ for (const [name, { fragment = "#view=play", ...screen }] of sweep(Object.entrie
 
 /** Runs in the page. Returns the places of all that must stay where it is when another tab opens. */
 function places() {
-  return [...document.querySelectorAll(".ring, .logs.in-laboratory, .requests, .side, [role=tab]")].map((it) => it.getBoundingClientRect().toJSON());
+  scrollTo(0, 0);
+  return [...document.querySelectorAll(".ring, .logs, .requests, .side, [role=tab]")].map((it) => it.getBoundingClientRect().toJSON());
 }
 
 for (const viewport of [{ width: 1280, height: 650 }, { width: 1180, height: 700 }]) {

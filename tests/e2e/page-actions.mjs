@@ -188,9 +188,11 @@ export async function restart(page, seed) {
   await useTool(page, "Start over");
 }
 
-/** Fills the request form and sends it. */
+/** Fills the request form and sends it. In a narrow window, it first opens the form. */
 export async function send(page, operation, { key, value, expected, ask }) {
   const form = page.getByRole("form", { name: "Send a request" });
+  const opener = page.getByRole("button", { name: "Request", exact: true, expanded: false });
+  if (await opener.isVisible()) await opener.click();
   await form.getByLabel("Operation").selectOption(operation);
   await form.getByLabel("Key").fill(key);
   if (expected !== undefined) await form.getByLabel("Expected").fill(expected);

@@ -1,4 +1,4 @@
-// The page on a phone: one screen where the servers, the logs and the words fit, and otherwise a page that scrolls.
+// The page on a phone: the servers, the words, the logs and the bar are in sight, and the page scrolls to the rest.
 
 import assert from "node:assert/strict";
 
@@ -20,7 +20,6 @@ pageTest(`Nothing in the course is cut or covered, with ${IS_FULL_RUN ? "wrong a
   await installWalk(page);
   const careless = await page.evaluate(() => window.walk());
   assert.deepEqual(careless.faults, []);
-  assert.deepEqual(careless.long, []);
   assert.ok(careless.pages > 200 && count(careless.verdicts, "false") > 30, `${careless.pages} pages: ${careless.verdicts}`);
   if (!IS_FULL_RUN) return;
   await page.close();
@@ -33,29 +32,31 @@ pageTest(`Nothing in the course is cut or covered, with ${IS_FULL_RUN ? "wrong a
   assert.ok(count(careful.verdicts, "true") > 0.8 * careful.verdicts.length, `${careful.verdicts}`);
 });
 
-pageTest("Play is one screen, and its form and controls wait behind buttons", { ...PHONE, firstVisit: true }, async ({ page }) => {
+pageTest("Play shows all logs, and its form and controls wait behind buttons", { ...PHONE, firstVisit: true }, async ({ page }) => {
   await play(page);
   await leader(page);
   await pause(page);
   await assertWhole(page);
-  assert.equal(await page.evaluate(() => window.excess()), 0);
+  assert.ok(await isInSight(page.locator(".log-row").last()));
   assert.deepEqual(await accessibilityFindings(page), []);
   assert.equal(await page.getByRole("slider").count(), 0);
 
   await button(page, "More controls").tap();
   for (const slider of ["Speed", "Moment"]) assert.ok(await isInSight(page.getByRole("slider", { name: slider })), slider);
-  await button(page, "Send …").tap();
+  await button(page, "More controls").tap();
+  await button(page, "Request").tap();
   await page.getByRole("textbox", { name: "Value" }).fill("Bergen");
   assert.ok(await isInSight(page.locator(".log-row").last()), "the form covers the logs");
   await button(page, "Send").tap();
+  await button(page, "Request").tap();
   await button(page, "Send").waitFor({ state: "hidden" });
   await play(page);
   await holds(page, "city", "Bergen");
   await pause(page);
   await assertWhole(page);
-  assert.equal(await page.evaluate(() => window.excess()), 0);
+  assert.ok(await isInSight(page.locator(".log-row").last()));
 
-  await button(page, "More controls").tap();
+  await button(page, "Menu").tap();
   await button(page, "Teach by hand").tap();
   await button(page, "Let it run").waitFor();
   await page.locator(".notice").getByText("The run that you changed is kept.").waitFor();
@@ -123,9 +124,9 @@ pageTest("A solved task says so wherever the page is scrolled to", { ...PHONE, v
   assert.ok(await isInSight(page.locator(".lesson-state")));
 });
 
-pageTest("A lease takes the room of the logs, and its words stand clear of its bars", { ...PHONE, fragment: "#lesson=11.4" }, async ({ page }) => {
+pageTest("A lease comes before the logs, and its words stand clear of its bars", { ...PHONE, fragment: "#lesson=11.4" }, async ({ page }) => {
   await page.locator(".lease-key").waitFor();
-  assert.ok(await page.locator(".logs").isHidden());
+  assert.ok(await isInSight(page.locator(".lease-key")));
   const rows = await page.locator(".lease > *").evaluateAll((all) => all.map((row) => row.getBoundingClientRect().toJSON()));
   assert.equal(rows.length, 7);
   assert.ok(rows.slice(1).every((row, above) => row.top >= rows[above].bottom));

@@ -66,7 +66,7 @@ for (const [fragment, hooks] of [
   ["#questions=1.1", []],
 ]) {
   pageTest(`Scripts find their attributes although a card needs little of the run: ${fragment}`, { fragment }, async ({ page }) => {
-    await page.locator(".lesson").waitFor();
+    await page.locator(".card.lesson").waitFor();
     // The first button stores a value.
     if (hooks.includes("kv")) await page.locator(".lesson-next").click();
     for (const hook of ["node", "clock", ...hooks]) await page.locator(`[data-${hook}]`).first().waitFor();

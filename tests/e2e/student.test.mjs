@@ -163,7 +163,7 @@ pageTest("A reload keeps the run, the teacher's texts, and the answer in the tea
   await page.reload();
   await card(page).locator('[data-done="true"]').waitFor();
   await page.goBack();
-  await card(page).waitFor({ state: "detached" });
+  await card(page).first().waitFor({ state: "detached" });
   assert.equal(await time(page), leftAt);
 });
 
@@ -182,7 +182,7 @@ pageTest("Back and Forward go through the chosen scenarios and lessons, as they 
   assert.equal(await entries(), first + 2, "a step is no entry");
 
   await page.goBack();
-  await card(page).waitFor({ state: "detached" });
+  await card(page).first().waitFor({ state: "detached" });
   await hashIs(page, scenario);
   await page.goBack();
   await becomes(page, "node-4", { role: "down" });
@@ -242,7 +242,7 @@ pageTest("A teacher's lesson keeps its answer when the student leaves it, and op
 
   const reopen = async (file) => {
     await switchView(page, "Laboratory");
-    await card(page).waitFor({ state: "detached" });
+    await card(page).first().waitFor({ state: "detached" });
     await openFile(page, file);
     await press(page, "Next");
     await eventually(page, "the question", () => location.hash.endsWith("&step=2"));
@@ -266,7 +266,7 @@ pageTest("A bookmark may lack new fields, and the page says so if it cannot rest
   const reloadWith = async (from, to) => {
     await page.evaluate((edit) => (sessionStorage.edit = JSON.stringify(edit)), { from, to });
     await page.reload();
-    await card(page).waitFor();
+    await card(page).first().waitFor();
     assert.ok(await page.evaluate(() => window.edited), from);
   };
   const notice = page.getByRole("alert").getByText("cannot restore what you did here");

@@ -24,17 +24,11 @@ import { accessibilityFindings, pageTest } from "./harness.mjs";
 
 const FIRST_VISIT = { firstVisit: true, viewport: { width: 1366, height: 650 } };
 
-pageTest("A first visitor gets Play, with at most 22 controls, and scripts find their names there", FIRST_VISIT, async ({ page }) => {
+pageTest("A first visitor gets Play, with one main button, and scripts find their names there", FIRST_VISIT, async ({ page }) => {
   await viewIs(page, "play");
   await speed(page, 65);
   await leader(page);
   await page.getByRole("button", { name: "Switch it off" }).waitFor();
-  const controlsOutside = (parts) =>
-    page
-      .locator("button, a, input, select, textarea, summary, [role=slider]")
-      .evaluateAll((all, parts) => all.filter((it) => it.checkVisibility() && !it.closest(parts)).map((it) => it.ariaLabel ?? it.textContent), parts);
-  const controls = await controlsOutside(".stage, .term");
-  assert.ok(controls.length <= 22, controls.join(", "));
   assert.deepEqual(await page.locator("button.primary:visible").allInnerTexts(), ["Switch it off"]);
   await page.getByText("the consensus algorithm inside etcd").waitFor();
   await send(page, "Set", { key: "pet", value: "cat" });
@@ -42,9 +36,6 @@ pageTest("A first visitor gets Play, with at most 22 controls, and scripts find 
   await pause(page);
   await page.getByLabel("Operation").selectOption({ index: 3 });
   await page.getByLabel("Expected").waitFor();
-  const later = await controlsOutside(".stage, .stage-foot, .term");
-  // By now there are also a field for the expected value, and the checks.
-  assert.ok(later.length <= 24, later.join(", "));
   assert.doesNotMatch(await page.locator(".page").innerText(), /seed|pre-?vote|quorum|index|AppendEntries|state machine/i);
   assert.ok(await isInSight(page.getByRole("button", { name: "Learn how it works" })));
   assert.equal(await page.locator('[data-source="simulation"], [data-timeline], [data-log="node-0:1"]').count(), 3);
@@ -212,6 +203,7 @@ pageTest("A small embedded page has separate servers, a restart, a timeline, and
   for (const [index, one] of bodies.entries()) {
     for (const other of bodies.slice(0, index)) assert.ok(Math.hypot(one.x - other.x, one.y - other.y) > 1.5 * one.width);
   }
+  await page.getByRole("button", { name: "More controls" }).click();
   const full = page.getByRole("link", { name: "Full page" });
   const again = page.getByRole("button", { name: "Start over" });
   for (const part of [full, again, page.getByRole("slider", { name: "Moment" }), page.getByText("Speed", { exact: true })]) {

@@ -5,51 +5,44 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::graphics::sizes::CSS_VARIABLES;
 use mini_raft_presenter::links::fragment;
-use mini_raft_presenter::msg::{Embedding, Msg, PageView, Projector, Selection};
+use mini_raft_presenter::msg::{Embedding, Msg, PageView, Projector, Regions, Selection};
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
 use mini_raft_presenter::panels::speech::page_title;
-use mini_raft_presenter::session::{Feature, Narration, PageSession};
-use mini_raft_presenter::t;
+use mini_raft_presenter::session::{Feature, Leads, Narration, PageSession};
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
 use crate::panels::author::Author;
-use crate::panels::by_hand::{ByHandButton, MoveCaption, MoveNote, Moves};
+use crate::panels::bar::{Bar, Drawers};
+use crate::panels::by_hand::{MoveCaption, MoveNote};
 use crate::panels::caption::Caption;
-use crate::panels::checks::Checks;
 use crate::panels::compare::Compare;
 use crate::panels::connecting::Connecting;
-use crate::panels::counterexample::Counterexample;
-use crate::panels::course::{Course, CourseStart, LearnButton};
-use crate::panels::drawers::{DrawerButtons, OpenDrawer};
-use crate::panels::experiment::ExperimentsButton;
-use crate::panels::faq::{Faq, StoryButtons, TakeOverButton};
+use crate::panels::counterexample::{Counterexample, CounterexampleDetails, provide_counterexample};
+use crate::panels::course::{Course, CourseStart};
+use crate::panels::faq::Faq;
 use crate::panels::handout::Handout;
 use crate::panels::help::Help;
-use crate::panels::intro::{Intro, use_description};
-use crate::panels::lesson::{Lesson, SkipToLesson, UnsentAnswer};
-use crate::panels::logs::Logs;
+use crate::panels::lesson::{Lesson, LessonDetails, SkipToLesson, UnsentAnswer, provide_lesson};
 use crate::panels::logs_column::LogsColumn;
 use crate::panels::message_log::{Findings, Line, MessageLogSide};
 use crate::panels::notice::Notice;
 use crate::panels::odds::Odds;
-use crate::panels::playback::{FullPage, Playback};
 use crate::panels::rules::Rules;
 use crate::panels::scenarios::Scenarios;
 use crate::panels::share::Share;
 use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
 use crate::panels::speech::Speech;
-use crate::panels::stage::{ClusterActions, Footer, Stage};
-use crate::panels::state_machines::{RequestForm, ServerData};
-use crate::panels::timeline::Timeline;
-use crate::panels::top_bar::TopBar;
+use crate::panels::stage::{CutHint, Stage};
+use crate::panels::state_machines::RequestForm;
+use crate::panels::top_bar::{FrameHeader, TopBar};
 use crate::panels::typed_logs::TypedLogs;
 use crate::state::preferences::has_closed_experiments;
 use crate::state::{
     Dialogs, Dispatcher, LanguageChoice, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress,
     remembered_view, set_root_attribute, use_dialogs, use_dispatcher, use_run, use_shared,
 };
-use crate::ui::{For, InEnglish, MoreBelow, watch_size};
+use crate::ui::{For, MoreBelow};
 use crate::{frame_loop, keyboard};
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
@@ -148,44 +141,29 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     let subject =
         move || (shared.are_logs_the_subject.get() && !shared.shows(Part::Laboratory)).then_some("logs");
     let has_many_servers = Memo::new(move |_| shared.stage.read().nodes.len() >= MANY_SERVERS);
-    let description = use_description();
-    let drawer = OpenDrawer::default();
-    // The foot may have several rows, and the style sheet pins other parts above it.
+    provide_lesson();
+    provide_counterexample();
+    let drawers = Drawers::default();
+    // The bar grows with *More*, and the style sheet pins a strip above it.
     let foot_height = RwSignal::new(0.0);
-    let foot_resized = move |_, height: f64| foot_height.set(height);
     view! {
         <div
             class="page"
             class:has-moves=move || shared.has(Feature::Moves)
-            class:has-action-row=move || shared.has(Feature::ActionRow)
-            class:has-cuts=move || shared.shows(Part::Cuts)
+            class:stage-only=move || !shared.has(Feature::Column)
+            class:has-side=move || shared.has(Feature::SidePanel)
             class:has-many-servers=move || has_many_servers.get()
-            class:has-description=move || !description.read().is_empty()
-            class:has-data=move || shared.has_data_table.get()
-            class:is-scaled=move || shared.has(Feature::ScaledLogs)
             data-panels=panels
             data-subject=subject
             data-message-log=move || shared.has(Feature::Findings).then_some("")
             style=("--foot-height", move || format!("{}px", foot_height.get()))
-            data-drawer=move || drawer.name()
-            on:click=move |click| drawer.close_after_click(&click)
-            on:submit:capture=move |_| drawer.close()
-            on:keydown=move |key| if key.key() == "Escape" { drawer.close() }
+            data-drawer=move || drawers.names()
+            on:click=move |click| drawers.close_after_click(&click)
+            on:keydown=move |key| if key.key() == "Escape" { drawers.close() }
         >
-            <TopBar/>
-            <Notice/>
-            <Cards/>
-            <Run description/>
-            <section class="foot" aria-label=t!("Controls") use:watch_size=foot_resized>
-                <Playback/>
-                <DrawerButtons open=drawer/>
-                <Show when=move || shared.has(Feature::Moves) fallback=Timeline><Moves/></Show>
-                <Show when=move || shared.has(Feature::TeachByHand)><ExperimentsButton/><ByHandButton/></Show>
-                <Show when=move || shared.has(Feature::FullPageLink)><FullPage/></Show>
-                <Show when=move || shared.has(Feature::LearnButton)><LearnButton/></Show>
-                <Show when=move || shared.screen.get().narration == Narration::Story><StoryButtons/></Show>
-                <Show when=move || shared.faq_entry.read().is_some()><TakeOverButton/></Show>
-            </section>
+            <Show when=move || shared.has(Feature::TopBar) fallback=FrameHeader><TopBar/></Show>
+            <Run/>
+            <Bar drawers height=foot_height/>
             <MoreBelow/>
             <Author/>
             <Compare/>
@@ -204,54 +182,51 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     }
 }
 
-/// The card of a lesson, of a counterexample or of a message log, if there is one.
+/// The two columns: the stage with the words below it, and the logs with all that belongs to them.
 #[component]
-fn Cards() -> impl IntoView {
+fn Run() -> impl IntoView {
     let shared = use_shared();
-    view! {
-        <Lesson/>
-        <Findings/>
-        <Show when=move || shared.has(Feature::CourseStart) fallback=Counterexample><CourseStart/></Show>
-    }
-}
-
-/// The stage, the words below it, and the logs beside it. They have the same places in every view.
-#[component]
-fn Run(description: Memo<String>) -> impl IntoView {
-    let shared = use_shared();
-    let is_laboratory = move || shared.shows(Part::Laboratory);
-    let description_height = RwSignal::new(0.0);
+    // A question that brings its own logs takes the room of the run's.
     let figure = use_run().view(Refresh::Event, figure);
+    let has_figure = move || figure.get().is_some();
     view! {
-        <main class="run" class:has-answer=move || shared.faq_entry.read().is_some() && !is_laboratory() inert=move || figure.get() == Some(QuestionFigure::Logs)>
-            // An embedded page may lack the top bar, which has the first heading.
-            <Show when=move || shared.screen.get().embedding != Embedding::None><h1 class="for-screen-readers" translate="no">"Mini-Raft"</h1></Show>
-            <Stage/>
-            <div class="words"><Narrator/><Intro description height=description_height/></div>
-            <div
-                class="beside"
-                inert=move || figure.get().is_some()
-                style=("--column-font", move || format!("{}px", shared.column_font_px.get()))
-                style=("--description-height", move || format!("{}px", description_height.get()))
-            >
-                <Show when=is_laboratory fallback=LogsColumn>
-                    <InEnglish><Logs/></InEnglish>
-                    <Show when=move || shared.has(Feature::DataBelowLogs)><ServerData/></Show>
-                    <Footer/>
+        <main class="run" data-figure=move || figure.get().map(QuestionFigure::name)>
+            <div class="scene">
+                <Stage attr:inert=move || figure.get() == Some(QuestionFigure::Logs)/>
+                <Notice/>
+                <div class="words"><Words/></div>
+            </div>
+            <Findings/>
+            <div class="beside">
+                <LogsColumn attr:inert=has_figure/>
+                <Show when=move || shared.is_led_by(Leads::Lesson)><LessonDetails/><SkipToLesson/></Show>
+                <Show when=move || shared.is_led_by(Leads::Counterexample)><CounterexampleDetails/></Show>
+                <Show when=move || shared.has(Feature::SidePanel) && !has_figure()>
                     <Show when=move || shared.has(Feature::Findings) fallback=Sidebar><MessageLogSide/></Show>
                 </Show>
-                <div class="requests" class:has-actions=move || shared.has(Feature::ActionRow)>
-                    <Show when=move || shared.has(Feature::ActionRow)><ClusterActions/></Show>
-                    <Show when=move || shared.has(Feature::RequestForm)><RequestForm/></Show>
-                    <Show when=move || !is_laboratory()><Checks/></Show>
+                <div class="requests" hidden=move || !shared.has_form.get() || has_figure()>
+                    <Show when=move || shared.has(Feature::RequestForm)><RequestForm/><SkipToLesson/></Show>
                 </div>
-                <SkipToLesson/>
             </div>
         </main>
     }
 }
 
-/// The words below the stage, unless a card has their place.
+/// The words below the stage.
+#[component]
+fn Words() -> impl IntoView {
+    let shared = use_shared();
+    let leads = Memo::new(move |_| shared.screen.get().leads);
+    let has_narrator = move || matches!(leads.get(), Leads::Visitor | Leads::Answer | Leads::Lecture);
+    view! {
+        <Show when=move || leads.get() == Leads::Lesson><Lesson/></Show>
+        <Show when=move || leads.get() == Leads::CourseStart><CourseStart/></Show>
+        <Show when=move || leads.get() == Leads::Counterexample><Counterexample/></Show>
+        <Show when=has_narrator><Narrator/></Show>
+        <Show when=move || shared.has(Feature::CutHint) || shared.is_drawing.get()><CutHint/></Show>
+    }
+}
+
 #[component]
 fn Narrator() -> impl IntoView {
     let shared = use_shared();
@@ -322,6 +297,7 @@ fn apply_layout(send: impl Fn(Msg)) {
         Embedding::Frame
     };
     send(Msg::SetEmbedding(embedding));
+    send(Msg::ShowRegions(link.panels.as_deref().and_then(Regions::named)));
     // A teacher's link also reaches the phones of the students.
     if link.projector && !browser::media_matches(PHONE) {
         send(Msg::SetProjector(Projector::On));

@@ -6,8 +6,6 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
-use mini_raft_presenter::msg::{Embedding, Msg};
-use mini_raft_presenter::panels::experiment::view::is_in_the_way;
 use mini_raft_presenter::panels::speech::Speaker;
 use mini_raft_presenter::session::{Download, PageSession, WorkerTask};
 use wasm_bindgen::JsCast;
@@ -16,7 +14,6 @@ use wasm_bindgen::closure::Closure;
 use crate::browser::{self, Connection, WebWorker};
 use crate::navigation::Navigation;
 use crate::panels::stage::{Animation, movement};
-use crate::state::preferences::remember_experiments;
 use crate::state::{Dialog, Dialogs, Dispatcher, Preferences, Refresh, RunHandle, use_dialogs, use_shared};
 
 /// Maximum time for the simulation in one frame, in milliseconds.
@@ -56,7 +53,6 @@ pub fn start(
         text_ms: 0.0,
         clock_ms: 0.0,
         watches: false,
-        was_card_in_the_way: false,
         speaker: Speaker::default(),
     });
     let frames =
@@ -166,7 +162,6 @@ struct FrameLoop {
     clock_ms: f64,
     /// Whether the page receives events of a real cluster.
     watches: bool,
-    was_card_in_the_way: bool,
     speaker: Speaker,
 }
 
@@ -197,9 +192,6 @@ impl FrameLoop {
         // Old notices and faded messages disappear, and the servers move towards their places on the stage.
         session.player.expire(now_ms);
         session.arrange(now_ms, &movement);
-        if self.event_revision != Some(session.player.revision) {
-            self.close_experiments_if_in_the_way(session);
-        }
         let views_may_wait = session.player.is_playing() && !has_input && !session.player.stage.is_gliding();
         let (due, is_text_waiting) = self.due(session, now_ms, views_may_wait);
         self.announce(session);
@@ -209,20 +201,6 @@ impl FrameLoop {
         // A paused run forgets the time of this frame, so that it does not catch up with the pause when it plays again.
         self.last_frame_ms = session.player.is_playing().then_some(now_ms);
         (self.next_frame(session, is_text_waiting), due)
-    }
-
-    /// A user who opens the card again during their partition gets its advice to heal the links.
-    fn close_experiments_if_in_the_way(&mut self, session: &mut PageSession) {
-        let is_in_the_way = is_in_the_way(session);
-        if is_in_the_way && !self.was_card_in_the_way {
-            session.update(Msg::ShowExperiments(false));
-            // A frame, or a link that opens with a partition, says nothing about this visitor's next visit.
-            let is_first_frame = self.event_revision.is_none();
-            if !is_first_frame && session.screen().embedding == Embedding::None {
-                remember_experiments(false);
-            }
-        }
-        self.was_card_in_the_way = is_in_the_way;
     }
 
     /// A link or a lesson changes only the session, so the connection and the controls must follow it.

@@ -13,14 +13,13 @@ use super::{delay, find, find_all, listen, reveal};
 const STAGE: &str = ".stage-svg";
 /// For a region of the page, the element that takes the focus if one in that region disappears. Elsewhere, and if the
 /// region has disappeared too, the stage takes it.
-const FALLBACKS: [(&str, &str); 8] = [
+const FALLBACKS: [(&str, &str); 7] = [
     ("dialog", "dialog[open]"),
     ("#branches", "#branches"),
     (".lesson", ".lesson-next"),
     (".experiment", ".experiment"),
     (".logs", ".log-scroll"),
     (".panel", ".panel:not([hidden])"),
-    (".heal-all", STAGE),
     (".playback", ".time-track, .moves button"),
 ];
 /// The elements that the space bar may press.

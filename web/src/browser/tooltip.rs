@@ -7,7 +7,6 @@ use leptos::prelude::{document, request_animation_frame, window};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement, KeyboardEvent, PointerEvent};
 
-use super::viewport::area_on_screen;
 use super::{find, listen};
 
 /// Selects the terms.
@@ -137,7 +136,7 @@ fn follow(term: Element, tooltip: HtmlElement, meaning: String) {
     if !tooltip.is_connected() {
         return;
     }
-    let word = area_on_screen(&term);
+    let word = term.get_bounding_client_rect();
     if word.width() == 0.0 || meaning_of(&term).as_ref() != Some(&meaning) {
         close();
         return;
@@ -148,7 +147,7 @@ fn follow(term: Element, tooltip: HtmlElement, meaning: String) {
     let page_width = document().document_element().map_or(0, |page| page.client_width());
     let centred = word.left() + (word.width() - size.width()) / 2.0;
     let left = centred.min(f64::from(page_width) - size.width() - MARGIN).max(MARGIN);
-    let anchor = term.closest(ANCHOR).ok().flatten().map_or(word, |text| area_on_screen(&text));
+    let anchor = term.closest(ANCHOR).ok().flatten().map_or(word, |text| text.get_bounding_client_rect());
     let above = anchor.top() - size.height() - GAP;
     let top = if above >= MARGIN { above } else { anchor.bottom() + GAP };
     let _ = tooltip.style().set_property("translate", &format!("{left:.0}px {top:.0}px"));

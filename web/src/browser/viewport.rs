@@ -1,13 +1,12 @@
 //! Where an element is on the screen, and how it gets into view.
 
 use leptos::prelude::{document, window};
-use wasm_bindgen::JsCast;
-use web_sys::{DomRect, Element, HtmlElement};
+use web_sys::{DomRect, Element};
 
 use super::{find, find_all};
 
-/// What a layout may pin to the bottom of the window, or of a column that scrolls.
-const PINNED: &str = ".foot, .card > footer, .experiment, .requests, .inspector, .lesson-help";
+/// What a layout may pin to the bottom of the window.
+const PINNED: &str = ".foot, .requests, .lesson-help";
 
 /// Whether the page is inside another one.
 pub fn is_in_frame() -> bool {
@@ -18,23 +17,6 @@ pub fn is_in_frame() -> bool {
 /// `web/builder/src/questions/content.rs` names the frame.
 pub fn is_in_answer_page(id: &str) -> bool {
     window().name().is_ok_and(|name| name == format!("answer-{id}"))
-}
-
-/// Returns the area of an element in the window. Under CSS `zoom`, as on a projector, WebKit before October 2025 and
-/// Chromium before 128 report it without the magnification.
-pub(super) fn area_on_screen(element: &Element) -> DomRect {
-    let area = element.get_bounding_client_rect();
-    let zoom = zoom_of(element);
-    // This width is never magnified.
-    let own = element.dyn_ref().map(|element: &HtmlElement| f64::from(element.offset_width()));
-    let lacks_zoom = own.is_some_and(|own| (area.width() - own).abs() < (area.width() - own * zoom).abs());
-    if lacks_zoom {
-        area.set_x(area.x() * zoom);
-        area.set_y(area.y() * zoom);
-        area.set_width(area.width() * zoom);
-        area.set_height(area.height() * zoom);
-    }
-    area
 }
 
 /// Whether the page is longer than its window.
@@ -78,21 +60,21 @@ pub fn reveal(element: &Element) {
 
 /// Like [`reveal`], but scrolls only this ancestor.
 pub fn reveal_in(element: &Element, scroller: &Element) {
-    let area = area_on_screen(element);
-    let zoom = zoom_of(scroller);
+    let area = element.get_bounding_client_rect();
     let is_root = Some(scroller) == document().document_element().as_ref();
-    let corner = if is_root { DomRect::new().unwrap_or(area.clone()) } else { area_on_screen(scroller) };
+    let corner =
+        if is_root { DomRect::new().unwrap_or(area.clone()) } else { scroller.get_bounding_client_rect() };
     let (x, y) = (area.x() - corner.x(), area.y() - corner.y());
     let horizontal = Extent {
-        start: x / zoom,
-        end: (x + area.width()) / zoom,
+        start: x,
+        end: x + area.width(),
         room: f64::from(scroller.client_width()),
         sides: ["left", "right"],
     };
     let vertical = Extent {
-        start: y / zoom,
-        end: (y + area.height()) / zoom,
-        room: f64::from(scroller.client_height()) - pinned_height(scroller, element) / zoom,
+        start: y,
+        end: y + area.height(),
+        room: f64::from(scroller.client_height()) - pinned_height(scroller, element),
         sides: ["top", "bottom"],
     };
     scroller.scroll_by_with_x_and_y(
@@ -112,10 +94,10 @@ fn is_pinned(element: &Element) -> bool {
 
 /// Returns how many pixels at the bottom of `scroller` are covered by pinned parts, in the column of `element`.
 fn pinned_height(scroller: &Element, element: &Element) -> f64 {
-    let column = area_on_screen(element);
+    let column = element.get_bounding_client_rect();
     let mut height: f64 = 0.0;
     for part in find_all(scroller, PINNED) {
-        let area = area_on_screen(&part);
+        let area = part.get_bounding_client_rect();
         if is_pinned(&part) && area.left() < column.right() - 1.0 && area.right() > column.left() {
             height = height.max(number(&part, "bottom").unwrap_or(0.0) + area.height());
         }
@@ -155,10 +137,6 @@ fn scroll_padding(scroller: &Element, side: &str, room: f64) -> f64 {
 /// Returns the element and all that contain it, from the inside out.
 fn ancestors(element: &Element) -> impl Iterator<Item = Element> {
     std::iter::successors(Some(element.clone()), |element| element.parent_element())
-}
-
-fn zoom_of(element: &Element) -> f64 {
-    ancestors(element).filter_map(|element| number(&element, "zoom")).product()
 }
 
 /// Returns a computed property that is a number, or a length in pixels.

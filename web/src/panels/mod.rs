@@ -14,6 +14,7 @@
 #![allow(unreachable_pub, reason = "Leptos writes a public function beside each component")]
 
 pub mod author;
+pub mod bar;
 pub mod by_hand;
 pub mod caption;
 pub mod checks;
@@ -24,7 +25,6 @@ pub mod course;
 pub mod dashboard;
 pub mod decision;
 pub mod diagram;
-pub mod drawers;
 pub mod events;
 pub mod experiment;
 pub mod faq;

@@ -14,7 +14,7 @@ use mini_raft_presenter::panels::stage::scene::{Scene, hides_data, scene, tick};
 use mini_raft_presenter::panels::state_machines::keys::has_table;
 use mini_raft_presenter::panels::timeline::view::{TimelineView, timeline};
 use mini_raft_presenter::panels::what_if::view::{Overlays, WhatIfView, what_if_view};
-use mini_raft_presenter::session::{Feature, Highlight, PageSession, Screen};
+use mini_raft_presenter::session::{Feature, Highlight, Leads, PageSession, Screen};
 use mini_raft_presenter::text::{Names, scenario_name};
 
 use super::{Preferences, Refresh, RunHandle, deduplicated};
@@ -31,8 +31,6 @@ pub struct SharedViews {
     pub is_drawing: RwSignal<bool>,
     /// The areas of the stage that have words, for the animation.
     pub stage_words: StoredValue<Vec<Rectangle>>,
-    /// The font size that the logs have chosen for themselves and the data.
-    pub column_font_px: RwSignal<f64>,
     pub names: Memo<Names>,
     /// The moves of a run by hand.
     pub by_hand: Memo<ByHandView>,
@@ -113,7 +111,6 @@ impl SharedViews {
         SharedViews {
             scene: deduplicated(move || scene.get()),
             is_drawing: RwSignal::new(false),
-            column_font_px: RwSignal::default(),
             scenario: run.view_of(steps_key, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
             stage_words: StoredValue::default(),
@@ -124,7 +121,9 @@ impl SharedViews {
             what_if: deduplicated(move || what_if.get()),
             has_open_question,
             timeline: run.view(Refresh::Frame, timeline),
-            has_form: run.steady_view(|session| session.course.offers_form()),
+            has_form: run.steady_view(|session| {
+                session.screen().has(Feature::RequestForm) && session.course.offers_form()
+            }),
             are_logs_the_subject: run.steady_view(are_logs_the_subject),
             are_disks_the_subject: run.view_of(steps_key, are_disks_the_subject),
             has_more_data: run
@@ -146,6 +145,10 @@ impl SharedViews {
     /// The same for a region or a control that no lesson introduces.
     pub fn has(self, feature: Feature) -> bool {
         self.screen.get().has(feature)
+    }
+
+    pub fn is_led_by(self, leads: Leads) -> bool {
+        self.screen.get().leads == leads
     }
 
     /// Whether the card of a lesson introduces this part.

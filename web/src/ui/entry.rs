@@ -2,7 +2,7 @@
 
 use leptos::html;
 use leptos::prelude::*;
-use mini_raft_presenter::graphics::entry::{Attribute, EntryView, Mark, two_lines};
+use mini_raft_presenter::graphics::entry::{Attribute, EntryView, Mark, key_and_value};
 use mini_raft_presenter::{t, tr};
 use web_sys::Element;
 
@@ -61,14 +61,14 @@ pub fn update_attributes(element: &Element, before: &[Attribute], attributes: &[
 }
 
 fn label(entry: &EntryView) -> AnyView {
-    if !entry.has_two_lines || entry.is_noop {
+    if !entry.is_split || entry.is_noop {
         return entry.label.to_string().into_any();
     }
-    let (upper, lower) = two_lines(&entry.label);
+    let (key, value) = key_and_value(&entry.label);
     // An empty text would become a space, and scripts read the text.
-    let upper = (!upper.is_empty()).then(|| upper.to_owned());
-    view! { <span class="upper-line">{upper}</span><span class="lower-line">{lower.to_owned()}</span> }
-        .into_any()
+    let key = (!key.is_empty()).then(|| key.to_owned());
+    let digits = entry.term_text().len().to_string();
+    view! { <span class="entry-key" style=("--term-digits", digits)>{key}</span><span class="entry-value">{value.to_owned()}</span> }.into_any()
 }
 
 /// Returns the words that the style sheet may write above an entry, and the same for a narrow one.

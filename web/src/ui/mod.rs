@@ -27,7 +27,7 @@ pub use english::{EnglishNote, InEnglish};
 pub use entry::{Entry, EntryKey, Terms, known_as, ram, update_attributes};
 pub use faq_button::FaqButton;
 pub use focus::{Press, focus_by_digit, focus_node, is_press, pressable, shows_focus, target_of};
-pub use icon::{Glyph, Icon};
+pub use icon::{Glyph, Icon, tool_face};
 pub use link_sliders::LinkSliders;
 pub use list::For;
 pub use modal::{Modal, dialog_element, is_on_backdrop};

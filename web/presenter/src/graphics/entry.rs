@@ -59,8 +59,8 @@ pub struct EntryView {
     pub is_decisive: bool,
     /// A ring in its colour: the server has just applied it. The value that it has changed gets the same.
     pub is_just_applied: bool,
-    /// Whether its label is broken into [`two_lines`], which makes it narrower.
-    pub has_two_lines: bool,
+    /// Whether its label is drawn as [`key_and_value`], which may take two lines.
+    pub is_split: bool,
     /// Further attributes, for screen readers and scripts. An element keeps their names and their order.
     pub hooks: Vec<Attribute>,
 }
@@ -108,8 +108,8 @@ impl EntryView {
     }
 }
 
-/// Breaks a label after its key, or else after its first word: `name` and ` = Alice`. A single word takes the second line.
-pub fn two_lines(label: &str) -> (&str, &str) {
-    let at = [" = ", " += ", " "].into_iter().find_map(|sign| label.find(sign));
+/// Splits a label before its value, or else after its first word: `name = ` and `Alice`. A single word is a value.
+pub fn key_and_value(label: &str) -> (&str, &str) {
+    let at = [" = ", " += ", " "].into_iter().find_map(|sign| Some(label.find(sign)? + sign.len()));
     label.split_at(at.unwrap_or(0))
 }

@@ -28,7 +28,7 @@ pub use self::library::LibraryMsg;
 pub use self::live::{ClusterReply, LiveMsg};
 pub use self::message_log::MessageLogMsg;
 pub use self::odds::OddsMsg;
-pub use self::page_view::{Embedding, PageView, Projector};
+pub use self::page_view::{Embedding, PageView, Projector, Regions};
 pub use self::playback::{BreakCondition, Breakpoint, PlaybackMsg};
 pub use self::selection::{FieldName, Follow, NodeField, Selection, SelectionMsg};
 pub use self::share::{FileFormat, ShareMsg};
@@ -98,6 +98,8 @@ pub enum Msg {
     SetProjector(Projector),
     ToggleProjector,
     SetEmbedding(Embedding),
+    /// Shows only these regions, or the whole page.
+    ShowRegions(Option<Regions>),
     /// Opens or closes the card *Try this*.
     ShowExperiments(bool),
     /// Restarts the run with these settings: the texts of the form's fields in their order, and then the names of the rules
@@ -142,6 +144,7 @@ impl Msg {
             | Msg::SetProjector(_)
             | Msg::ToggleProjector
             | Msg::SetEmbedding(_)
+            | Msg::ShowRegions(_)
             | Msg::ShowExperiments(_)
             | Msg::Warn(_)
             | Msg::LeaveLanguage

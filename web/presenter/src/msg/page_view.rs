@@ -59,3 +59,25 @@ pub enum Embedding {
     /// It is the frame of an answer's own page, which has the question and the answer.
     AnswerPage,
 }
+
+/// The regions that a link names with `embed=`, besides the stage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Regions {
+    pub logs: bool,
+    pub side: bool,
+    pub top: bool,
+}
+
+impl Regions {
+    /// Returns `None` for an empty list, which asks for the whole page.
+    pub fn named(names: &[&str]) -> Option<Regions> {
+        if names.is_empty() {
+            return None;
+        }
+        Some(Regions {
+            logs: names.contains(&"logs"),
+            side: names.contains(&"side"),
+            top: names.contains(&"top"),
+        })
+    }
+}

@@ -61,7 +61,7 @@ pub use self::player::{
 };
 pub use self::recording::RecordingLoader;
 pub use self::run::ActiveRun;
-pub use self::screen::{Feature, Narration, RunKind, Screen};
+pub use self::screen::{Feature, Leads, Narration, RunKind, Screen};
 pub use self::selection::SelectionState;
 pub use self::settings::SettingsView;
 use self::settings::settings_view;
@@ -69,7 +69,7 @@ pub use self::share::{PageFile, ShareView};
 pub use self::view_options::ViewOptions;
 use crate::msg::{
     Comparison, CourseMsg, Direction, Embedding, Follow, LibraryMsg, LiveMsg, Msg, OddsMsg, PageView,
-    PlaybackMsg, Projector, Selection, SelectionMsg,
+    PlaybackMsg, Projector, Regions, Selection, SelectionMsg,
 };
 use crate::stage_layout::geometry::VisitorSeat;
 use crate::text;
@@ -110,6 +110,7 @@ pub struct PageSession {
     chosen_view: PageView,
     projector: Projector,
     embedding: Embedding,
+    regions: Option<Regions>,
     /// Whether *Try this* is open. `None` until somebody opens or closes it.
     wants_experiments: Option<bool>,
 }
@@ -139,6 +140,7 @@ impl PageSession {
             chosen_view: PageView::Laboratory,
             projector: Projector::Off,
             embedding: Embedding::None,
+            regions: None,
             wants_experiments: None,
         }
     }
@@ -322,6 +324,7 @@ impl PageSession {
             Msg::ToggleProjector if self.projector == Projector::On => self.projector = Projector::Off,
             Msg::ToggleProjector => self.projector = Projector::On,
             Msg::SetEmbedding(embedding) => self.embedding = embedding,
+            Msg::ShowRegions(regions) => self.regions = regions,
             Msg::ShowExperiments(is_open) => self.wants_experiments = Some(is_open),
             Msg::ApplySettings(typed) => self.settings.apply(typed, player, &mut self.course),
             Msg::Warn(problem) => player.notices.show(NoticeView::short(Tone::Bad, problem.get())),

@@ -52,7 +52,7 @@ impl PageSession {
     }
 
     /// The selected message, while it is in flight.
-    pub(crate) fn selected_flight(&self) -> Option<&Flight> {
+    pub fn selected_flight(&self) -> Option<&Flight> {
         let Selection::Message(id) = self.selection.current() else { return None };
         self.world().flight(id)
     }

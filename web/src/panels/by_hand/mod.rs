@@ -4,19 +4,20 @@ use leptos::prelude::*;
 use mini_raft_course::moves::{Move, SmallMove};
 use mini_raft_presenter::msg::{ByHandMsg, Direction, Msg, PageView, PlaybackMsg};
 use mini_raft_presenter::panels::by_hand::view::{LogMark, Place};
+use mini_raft_presenter::session::Leads;
 use mini_raft_presenter::t;
 use mini_raft_presenter::text::checked::{Checklist, Line};
 
 use crate::browser;
 use crate::state::{effect, use_dispatcher, use_shared};
-use crate::ui::{For, named, sentence, watch_size};
+use crate::ui::{For, Glyph, named, sentence, tool_face, watch_size};
 
 #[component]
-pub fn ByHandButton() -> impl IntoView {
+pub fn ByHandButton(class: &'static str) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let begin = move |_| dispatcher.send(ByHandMsg::Begin);
     let title = t!("For a lecture: the run waits, and you choose each leader, or deliver each message");
-    view! { <button class="by-hand-open" type="button" title=title on:click=begin>{t!("Teach by hand")}</button> }
+    view! { <button class=class type="button" title=title on:click=begin>{t!("Teach by hand")}</button> }
 }
 
 /// The caption of a run by hand. Below it stands a remark, or else a hint, with a button for the move that it suggests.
@@ -87,11 +88,28 @@ pub fn MoveNote() -> impl IntoView {
     }
 }
 
+/// Takes the place of *Play*. A lesson has its own button for that.
+#[component]
+pub fn LetItRun() -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
+    let let_it_run = move |_| {
+        dispatcher.send(ByHandMsg::LetItRun);
+        browser::reveal_stage();
+    };
+    view! {
+        <button class="tool play" type="button" hidden=move || shared.is_led_by(Leads::Lesson) on:click=let_it_run>
+            {tool_face(Glyph::Play, t!("Let it run"))}
+        </button>
+    }
+}
+
 /// The moves, in place of the timeline. A click goes to the end of one.
 #[component]
 pub fn Moves() -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let view = use_shared().by_hand;
+    let shared = use_shared();
+    let view = shared.by_hand;
     let current = Memo::new(move |_| view.read().current);
     // The projector, a new button or another window resizes the list, and the present move must stay in sight.
     let size = RwSignal::new((0.0, 0.0));
@@ -133,22 +151,26 @@ pub fn Moves() -> impl IntoView {
         dispatcher.send(ByHandMsg::Make(Move::Small(SmallMove::DeliverAll)));
         browser::reveal_stage();
     };
-    let let_it_run = move |_| {
-        dispatcher.send(ByHandMsg::LetItRun);
-        browser::reveal_stage();
-    };
+    let is_at_end = move || current.get() + 1 >= view.read().moves.len();
+    let leads = move || shared.is_led_by(Leads::Lecture);
+    let next_name = t!("move" => "Next");
     view! {
         <div class="moves">
             <ol aria-label=t!("Moves") use:watch_size=resized>
                 <For each=move || view.get().moves.into_iter().enumerate() key=Clone::clone children=item/>
             </ol>
-            <Show when=move || { current.get() + 1 < view.read().moves.len() }>
-                <button type="button" title=t!("Play the next move (Page Down)") on:click=next>{t!("move" => "Next")}</button>
-            </Show>
-            <Show when=move || view.read().can_deliver>
-                <button type="button" on:click=deliver_all>{t!("Deliver all")}</button>
-            </Show>
-            <button class="primary" type="button" on:click=let_it_run>{t!("Let it run")}</button>
+            <button class="tool rare" type="button" disabled=move || !view.read().can_deliver on:click=deliver_all>
+                {tool_face(Glyph::Deliver, t!("Deliver all"))}
+            </button>
+            <button
+                class=move || if leads() { "primary" } else { "tool rare" }
+                type="button"
+                title=t!("Play the next move (Page Down)")
+                disabled=is_at_end
+                on:click=next
+            >
+                {move || if leads() { next_name.into_any() } else { tool_face(Glyph::StepForward, next_name) }}
+            </button>
         </div>
     }
 }

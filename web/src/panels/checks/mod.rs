@@ -9,6 +9,7 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::i18n::{in_english, translate};
 use mini_raft_presenter::msg::{Selection, SelectionMsg};
 use mini_raft_presenter::panels::checks::view::{ChecksView, ViolationView, checks_view};
+use mini_raft_presenter::panels::experiment::view::is_untouched;
 use mini_raft_presenter::shared::Property;
 use mini_raft_presenter::{t, text, tr, trn};
 
@@ -40,6 +41,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     };
     let why_harmless =
         Memo::new(move |_| if is_laboratory() { String::new() } else { view.read().why_harmless.clone() });
+    let is_first_screen = use_run().view(Refresh::Event, is_untouched);
     let list = NodeRef::<html::Div>::new();
     let open_tab = use_preferences().tab;
     // The first violation opens the list, so that the user does not have to look for it. The list stays closed if the
@@ -63,7 +65,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
             class="checks-badge"
             class:unsettled=move || view.read().holds().is_none()
             class:highlighted=move || shared.highlights(Part::Checks)
-            hidden=move || !shared.shows(Part::Checks)
+            hidden=move || !shared.shows(Part::Checks) || (is_first_screen.get() && holds())
             data-simple=move || (!is_laboratory()).then_some("")
             popovertarget="checks-list"
             aria-label=name

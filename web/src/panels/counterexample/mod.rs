@@ -1,6 +1,5 @@
-//! The card below the stage that explains what goes wrong without a rule, and shows the search for another run.
+//! The card that explains what goes wrong without a rule, and shows the search for another run.
 
-use leptos::html;
 use leptos::prelude::*;
 use mini_raft_presenter::msg::{CounterexampleMsg, Msg};
 use mini_raft_presenter::panels::counterexample::view::{
@@ -13,39 +12,33 @@ use crate::browser;
 use crate::state::{Dialog, Refresh, effect, use_dialogs, use_dispatcher, use_run};
 use crate::ui::{EnglishNote, explained, sentence};
 
-/// Shows the counterexample, if there is one. The page's address is then the link to it.
+/// Gives the three parts of the card their view.
+pub fn provide_counterexample() {
+    provide_context(
+        use_run().view(Refresh::Event, |session| counterexample_view(session).unwrap_or_default()),
+    );
+}
+
+fn use_view() -> Memo<CounterexampleView> {
+    expect_context()
+}
+
+/// The words below the stage. The page's address is then the link to the counterexample.
 #[component]
 pub fn Counterexample() -> impl IntoView {
-    let view = use_run().view(Refresh::Event, counterexample_view);
-    let shown = Signal::derive(move || view.get().unwrap_or_default());
-    let link = Memo::new(move |_| shown.read().link.clone());
+    let view = use_view();
+    let link = Memo::new(move |_| view.read().link.clone());
     effect(move || {
         let link = link.get();
         if !link.is_empty() {
             browser::show_link(&link);
         }
     });
-    view! { <Show when=move || view.read().is_some()><Case view=shown/></Show> }
-}
-
-#[component]
-fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
     let send = use_send();
     let dialogs = use_dialogs();
-    let cards = Memo::new(move |_| view.read().cards.clone());
     let is_searching = Memo::new(move |_| view.read().search.is_some());
     let search = Signal::derive(move || view.read().search.clone().unwrap_or_default());
     let leave = move |_| send(CounterexampleMsg::Leave);
-    let text = NodeRef::<html::Div>::new();
-    let is_broken =
-        use_run().view(Refresh::Event, |session| session.counterexamples.is_broken(session.run()));
-    // The last card says what has just broken, and there is often no room for all three.
-    effect(move || {
-        let is_broken = is_broken.get();
-        if let Some(text) = text.get() {
-            text.set_scroll_top(if is_broken { text.scroll_height() } else { 0 });
-        }
-    });
     view! {
         <section class="card lesson case" aria-labelledby="case-title">
             <header>
@@ -61,12 +54,6 @@ fn Case(view: Signal<CounterexampleView>) -> impl IntoView {
                 <p>{move || explained(&view.read().rule)}</p>
                 <Show when=move || is_searching.get()><Search search/></Show>
             </div>
-            <div class="lesson-now" tabindex="0" data-scrolls="" data-details="" node_ref=text>
-                <ol class="case-cards">
-                    {move || cards.get().into_iter().map(|card| view! { <Card card/> }).collect_view()}
-                </ol>
-            </div>
-            <footer><Buttons view/></footer>
         </section>
     }
 }
@@ -94,7 +81,8 @@ fn Card(card: ExplanationCardView) -> impl IntoView {
 }
 
 #[component]
-fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
+pub fn CounterexampleButton() -> impl IntoView {
+    let view = use_view();
     let send = use_send();
     let dispatcher = use_dispatcher();
     let has_run = move || !view.read().cards.is_empty();
@@ -106,8 +94,40 @@ fn Buttons(view: Signal<CounterexampleView>) -> impl IntoView {
         }
     };
     let next = move || view.read().next.as_ref().map_or(t!("Once more"), |(name, _)| *name);
+    view! { <button class="case-next primary" type="button" disabled=move || !has_run() on:click=go_on>{next}</button> }
+}
+
+/// The steps of the explanation, below the logs.
+#[component]
+pub fn CounterexampleDetails() -> impl IntoView {
+    let view = use_view();
+    let cards = Memo::new(move |_| view.read().cards.clone());
+    let is_broken =
+        use_run().view(Refresh::Event, |session| session.counterexamples.is_broken(session.run()));
+    // The last card says what has just broken. The stage wins where the window has no room for both.
+    effect(move || {
+        if is_broken.get() {
+            request_animation_frame(|| {
+                browser::reveal_first(".case-cards > li:last-child");
+                browser::reveal_stage();
+            });
+        }
+    });
     view! {
-        <button class="case-next primary" type="button" hidden=move || !has_run() on:click=go_on>{next}</button>
+        <div class="lesson case details">
+            <div class="lesson-now" data-details="">
+                <OtherRuns view/>
+                <ol class="case-cards">{move || cards.get().into_iter().map(|card| view! { <Card card/> }).collect_view()}</ol>
+            </div>
+        </div>
+    }
+}
+
+#[component]
+fn OtherRuns(view: Memo<CounterexampleView>) -> impl IntoView {
+    let send = use_send();
+    let has_run = move || !view.read().cards.is_empty();
+    view! {
         <div class="case-more" role="group" aria-label=t!("More about this rule")>
             <button
                 type="button"

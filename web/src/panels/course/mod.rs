@@ -12,7 +12,7 @@ use mini_raft_presenter::{t, tr};
 
 use self::ending::Ending;
 use self::save_reminder::SaveReminder;
-pub use self::start::{CourseStart, LearnButton};
+pub use self::start::{CourseStart, CourseStartButton, LearnButton};
 use crate::browser;
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run};
 use crate::ui::{FaqButton, Modal, TypeLogsButton};

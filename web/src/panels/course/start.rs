@@ -27,9 +27,7 @@ pub fn LearnButton() -> impl IntoView {
     };
     view! {
         <p class="learn-more">
-            <button type="button" on:click=open_next>
-                {t!("Learn how it works")}
-            </button>
+            <button class="link" type="button" aria-label=t!("Learn how it works") on:click=open_next>{t!("Learn how")}</button>
             <span>{move || if is_begun.get() { t!("go on where you stopped") } else { FIRST_LESSON.get() }}</span>
         </p>
     }
@@ -39,16 +37,8 @@ pub fn LearnButton() -> impl IntoView {
 #[component]
 pub fn CourseStart() -> impl IntoView {
     let run = use_run();
-    let open = use_open_lesson();
     let dialogs = use_dialogs();
-    let is_shown =
-        run.view(Refresh::Event, |session| session.course.open().is_none() && session.faq_entry().is_none());
     let view = run.view(Refresh::Event, course_view);
-    let open_next = move |_| {
-        if let Some(unit) = view.read_untracked().next {
-            open(unit);
-        }
-    };
     let title = move || {
         let view = view.read();
         view.items.iter().find(|item| Some(item.unit) == view.next).map(|item| item.title.clone())
@@ -56,28 +46,36 @@ pub fn CourseStart() -> impl IntoView {
     // The title is bold, so the translated sentence is cut where the title goes.
     let (before_title, after_title) = t!("Next: {title}").split_once("{title}").unwrap_or_default();
     view! {
-        <Show when=move || is_shown.get()>
-            <section class="card course-start" aria-labelledby="course-start-title">
-                <header><h2 id="course-start-title">{t!("Learn Raft, one idea at a time")}</h2></header>
-                <div class="lesson-say">
-                    <p>
-                        {t!("Each lesson takes a few minutes. You watch the servers, guess what they will do, and then try it yourself.")}
-                    </p>
-                    <p>{before_title}<b>{title}</b>{after_title}" "<span class="note">{move || view.read().summary.clone()}</span></p>
-                </div>
-                <footer>
-                    <button class="primary" type="button" on:click=open_next>{move || view.read().continue_label.clone()}</button>
-                    <FaqButton/>
-                    <div class="lesson-links">
-                        <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| dialogs.open(Dialog::Course)>
-                            {t!("All lessons")}
-                        </button>
-                        <TypeLogsButton class="link"/>
-                    </div>
-                </footer>
-            </section>
-        </Show>
+        <section class="card course-start" aria-labelledby="course-start-title">
+            <header><h2 id="course-start-title">{t!("Learn Raft, one idea at a time")}</h2></header>
+            <div class="lesson-say">
+                <p>
+                    {t!("Each lesson takes a few minutes. You watch the servers, guess what they will do, and then try it yourself.")}
+                </p>
+                <p>{before_title}<b>{title}</b>{after_title}" "<span class="note">{move || view.read().summary.clone()}</span></p>
+            </div>
+            <div class="lesson-links">
+                <button class="link" type="button" aria-haspopup="dialog" on:click=move |_| dialogs.open(Dialog::Course)>
+                    {t!("All lessons")}
+                </button>
+                <FaqButton class="link"/>
+                <TypeLogsButton class="link"/>
+            </div>
+        </section>
     }
+}
+
+/// The main button of that card.
+#[component]
+pub fn CourseStartButton() -> impl IntoView {
+    let open = use_open_lesson();
+    let view = use_run().view(Refresh::Event, course_view);
+    let open_next = move |_| {
+        if let Some(unit) = view.read_untracked().next {
+            open(unit);
+        }
+    };
+    view! { <button class="course-next primary" type="button" on:click=open_next>{move || view.read().continue_label.clone()}</button> }
 }
 
 #[cfg(test)]

@@ -4,19 +4,19 @@ use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use mini_raft_presenter::msg::Msg;
 use mini_raft_presenter::panels::course::view::course_view;
-use mini_raft_presenter::panels::experiment::view::{experiment_view, has_experiments};
+use mini_raft_presenter::panels::experiment::view::experiment_view;
 use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 
 use super::course::use_open_lesson;
 use crate::browser;
 use crate::state::preferences::remember_experiments;
-use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
+use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
 
 /// How long the button ignores presses after one, in milliseconds. That is longer than a double click takes.
 const REST_MS: u32 = 700;
 
-/// The card, if the run has experiments.
+/// The card, if the run has experiments. Its heading opens and closes it.
 #[component]
 pub fn Experiment() -> impl IntoView {
     let run = use_run();
@@ -49,54 +49,38 @@ pub fn Experiment() -> impl IntoView {
         }
         browser::reveal_stage();
     };
+    let shared = use_shared();
+    let is_open = Memo::new(move |_| shared.has(Feature::Experiments));
+    let toggle = move |_| {
+        let opens = !is_open.get_untracked();
+        remember_experiments(opens);
+        dispatcher.send(Msg::ShowExperiments(opens));
+    };
+    let is_quiet = move || view.read().step.is_quiet;
     let dot = move |position: usize| {
         view! { <i class:done=move || view.read().done[position] class:next=move || view.read().next == Some(position)></i> }
     };
     view! {
         <Show when=move || card.read().is_some()>
-            <section
-                class="experiment"
-                class:succeeded=move || success.get().is_some()
-                class:finished=move || view.read().next.is_none()
-                data-untouched=move || view.read().is_untouched
-                data-empty-logs=move || view.read().are_logs_empty
-                aria-label=t!("Experiments")
-                tabindex="-1"
-            >
-                <p class="experiment-count">{move || view.read().heading()}</p>
-                <p class="experiment-success">{move || success.get().map(|words| format!("✓ {words}"))}</p>
-                <p class="experiment-dots" aria-hidden="true">{(0..view.read_untracked().done.len()).map(dot).collect_view()}</p>
-                <button class="experiment-close" type="button" aria-label=t!("Close") on:click=move |_| show_card(false, dispatcher)>"✕"</button>
-                <div class="experiment-step">
-                    <p>{sentence}</p>
-                    <Show when=move || button.read().is_some()>
-                        <button class="primary" type="button" aria-disabled=move || is_resting.get().then_some("true") on:click=press>
-                            {move || button.get()}
-                        </button>
-                    </Show>
+            <section class="experiment" class:open=move || is_open.get() class:quiet=is_quiet aria-label=t!("Experiments") tabindex="-1">
+                <div class="experiment-heading">
+                    <button class="link experiment-count" type="button" aria-expanded=move || is_open.get().to_string() on:click=toggle>
+                        {move || view.read().heading()}
+                    </button>
+                    <p class="experiment-dots" aria-hidden="true">{(0..view.read_untracked().done.len()).map(dot).collect_view()}</p>
+                    <p class="experiment-success" hidden=move || !is_open.get()>{move || success.get().map(|words| format!("✓ {words}"))}</p>
                 </div>
+                <Show when=move || is_open.get()>
+                    <div class="experiment-step">
+                        <p>{sentence}</p>
+                        <Show when=move || button.read().is_some()>
+                            <button class:primary=move || !is_quiet() type="button" aria-disabled=move || is_resting.get().then_some("true") on:click=press>
+                                {move || button.get()}
+                            </button>
+                        </Show>
+                    </div>
+                </Show>
             </section>
         </Show>
     }
-}
-
-/// Opens and closes the card, if the run has experiments.
-#[component]
-pub fn ExperimentsButton() -> impl IntoView {
-    let dispatcher = use_dispatcher();
-    let shared = use_shared();
-    let has_card = use_run().steady_view(has_experiments);
-    let is_open = move || shared.has(Feature::Experiments);
-    view! {
-        <Show when=move || has_card.get()>
-            <button class="experiments-open" type="button" aria-expanded=move || is_open().to_string() on:click=move |_| show_card(!untrack(is_open), dispatcher)>
-                {t!("Try this …")}
-            </button>
-        </Show>
-    }
-}
-
-fn show_card(is_open: bool, dispatcher: Dispatcher) {
-    remember_experiments(is_open);
-    dispatcher.send(Msg::ShowExperiments(is_open));
 }

@@ -10,7 +10,7 @@ use mini_raft_presenter::links::fragment;
 use mini_raft_presenter::msg::{
     ClusterMsg, Embedding, LibraryMsg, Msg, NetworkUpdate, PageView, PlaybackMsg, Unit,
 };
-use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::session::{Feature, PageSession};
 use mini_raft_presenter::{t, tr};
 
 use self::list::SearchableList;
@@ -36,7 +36,7 @@ fn link_to_pages() -> AnyView {
     view! { <a class="faq-pages" href=list target="_blank" rel="noopener">{t!("Each answer on its own page ↗")}</a> }.into_any()
 }
 
-/// A question and its answer, and the ways on from there. Inside the answer's own page, only the replay remains.
+/// A question and its answer, and the ways on from there. The answer's own page has these already.
 #[component]
 pub fn Answer(entry: &'static Entry) -> impl IntoView {
     let shared = use_shared();
@@ -44,34 +44,28 @@ pub fn Answer(entry: &'static Entry) -> impl IntoView {
     let open_lesson = use_open_lesson();
     let close = move |_| {
         dispatcher.send(LibraryMsg::LoadPlayScenario);
-        browser::focus_once_drawn(".course-start .primary");
+        browser::focus_once_drawn(".course-next");
     };
-    let replay = move |_| {
-        dispatcher.send(Msg::OpenLink(fragment::faq_link(&entry.id)));
-        browser::focus_without_scrolling("#faq-question");
-        browser::reveal_stage();
-    };
-    let is_at_start = use_run()
-        .view(Refresh::Event, |session| session.story_position().is_some_and(|story| story.number == 1));
-    let again = move || view! { <button type="button" disabled=move || is_at_start.get() on:click=replay>{t!("Show it again")}</button> };
     if shared.screen.get_untracked().embedding == Embedding::AnswerPage {
-        return view! { <p class="faq-again">{again()}</p> }.into_any();
+        return ().into_any();
     }
+    let has_exits = move || shared.has(Feature::AnswerExits);
     let lesson = move |number| {
-        view! { <button type="button" on:click=move |_| open_lesson(Unit::Lesson(number))>{tr!("Lesson {number}")}</button> }
+        view! { <button class="link" type="button" on:click=move |_| open_lesson(Unit::Lesson(number))>{tr!("Lesson {number}")}</button> }
     };
     view! {
         <section class="faq-answer" aria-labelledby="faq-question">
             <header>
                 <h2 id="faq-question" tabindex="-1">{sentence(translate(&entry.ask))}</h2>
-                <button class="square" type="button" aria-label=t!("Close") on:click=close>"✕"</button>
+                <Show when=has_exits><button class="square" type="button" aria-label=t!("Close") on:click=close>"✕"</button></Show>
             </header>
             {paragraphs(translate(&entry.answer))}
             {entry.link.as_ref().map(link_to_run)}
             <footer>
-                {entry.run.is_some().then(again)}
+                <Show when=has_exits><TakeOverButton/></Show>
+                {entry.run.is_some().then(|| view! { <ReplayButton entry class="link"/> })}
                 {entry.lesson.map(lesson)}
-                <FaqButton/>
+                <FaqButton class="link"/>
                 <details class="faq-sources" on:toggle=|_| browser::reveal_first(".faq-sources")>
                     <summary>{t!("Sources")}</summary>
                     <ul lang="en">{entry.citations().iter().map(source).collect_view()}</ul>
@@ -80,6 +74,19 @@ pub fn Answer(entry: &'static Entry) -> impl IntoView {
         </section>
     }
     .into_any()
+}
+
+#[component]
+pub fn ReplayButton(entry: &'static Entry, class: &'static str) -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let replay = move |_| {
+        dispatcher.send(Msg::OpenLink(fragment::faq_link(&entry.id)));
+        browser::focus_without_scrolling("#faq-question");
+        browser::reveal_stage();
+    };
+    let is_at_start = use_run()
+        .view(Refresh::Event, |session| session.story_position().is_some_and(|story| story.number == 1));
+    view! { <button class=class type="button" disabled=move || is_at_start.get() on:click=replay>{t!("Show it again")}</button> }
 }
 
 fn link_to_run(link: &'static Link) -> AnyView {
@@ -105,14 +112,14 @@ fn source(citation: &'static Citation) -> AnyView {
 
 /// Goes on with the run in Play.
 #[component]
-pub fn TakeOverButton() -> impl IntoView {
+fn TakeOverButton() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let take_over = move |_| {
         dispatcher.send(Msg::SwitchView(PageView::Play));
         dispatcher.send(PlaybackMsg::Play);
         browser::reveal_stage();
     };
-    view! { <p class="learn-more"><button type="button" on:click=take_over>{t!("Try it yourself")}</button></p> }
+    view! { <button type="button" on:click=take_over>{t!("Try it yourself")}</button> }
 }
 
 /// Lets the user try other latencies, after an answer about them.

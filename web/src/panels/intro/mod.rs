@@ -1,4 +1,4 @@
-//! The description of a scenario, which follows the laboratory's caption.
+//! The description of a scenario, which stands above the laboratory's logs.
 
 use leptos::prelude::*;
 use mini_raft_presenter::msg::PlaybackMsg;
@@ -6,10 +6,10 @@ use mini_raft_presenter::panels::intro::links::{TextPart, parts};
 use mini_raft_presenter::session::Feature;
 
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::{InEnglish, explained, watch_size};
+use crate::ui::{InEnglish, explained};
 
 /// Returns the description to show. It is empty outside the laboratory, in free play, and if a card describes the run.
-pub fn use_description() -> Memo<String> {
+fn use_description() -> Memo<String> {
     let scenario = use_shared().scenario;
     let is_wanted = use_run().view(Refresh::Event, move |session| {
         if !session.screen().has(Feature::Description) {
@@ -22,15 +22,15 @@ pub fn use_description() -> Memo<String> {
     Memo::new(move |_| if is_wanted.get() { scenario.read().about.clone() } else { String::new() })
 }
 
-/// Shows the description, and reports its height.
+/// Shows the description.
 /// The laboratory always has its element, so that a screen reader announces a new one.
 #[component]
-pub fn Intro(description: Memo<String>, height: RwSignal<f64>) -> impl IntoView {
-    let resized = move |_, pixels: f64| height.set(pixels);
+pub fn Intro() -> impl IntoView {
+    let description = use_description();
     let shared = use_shared();
     view! {
         <Show when=move || shared.has(Feature::Description)>
-            <div class="hint" lang="en" role="status" use:watch_size=resized tabindex=move || (!description.read().is_empty()).then_some("0")>
+            <div class="hint" lang="en" role="status" class:has-words=move || !description.read().is_empty()>
                 <InEnglish>{move || view! { <WithMoments text=description.get()/> }}</InEnglish>
             </div>
         </Show>

@@ -1,4 +1,6 @@
-//! The card of a lesson, below the stage: one page at a time, and one button that does what the page asks for.
+//! The card of a lesson: one page at a time, and one button that does what the page asks for.
+//!
+//! Its words stand below the stage, its choices or goals below the logs, and its buttons in the bar.
 
 mod feedback;
 mod question;
@@ -12,6 +14,7 @@ use mini_raft_presenter::panels::lesson::checklist::TaskState;
 use mini_raft_presenter::panels::lesson::view::{
     ButtonKind, JudgementView, LessonView, QuestionFigure, StepView, lesson_view,
 };
+use mini_raft_presenter::session::Leads;
 use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 
@@ -21,14 +24,13 @@ pub use self::question::UnsentAnswer;
 pub use self::text::paragraphs;
 use crate::browser;
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run, use_shared};
-use crate::ui::{Glyph, Icon, explained, sentence};
+use crate::ui::{Glyph, Icon, explained, sentence, tool_face};
 
 /// The main button. It stays in the page, so it takes the focus from controls that disappear.
 const MAIN_BUTTON: &str = ".lesson-next";
 
-/// Shows the open lesson, if there is one. The page's address is then the link to the current step.
-#[component]
-pub fn Lesson() -> impl IntoView {
+/// Gives the parts of the card their view. While a lesson is open, the page's address is the link to its step.
+pub fn provide_lesson() {
     let view = use_run().view(Refresh::Event, lesson_view);
     let shown = Memo::new(move |_| view.get().unwrap_or_default());
     let link = Memo::new(move |_| shown.read().link.clone());
@@ -39,34 +41,34 @@ pub fn Lesson() -> impl IntoView {
         }
         link
     });
-    view! { <Show when=move || view.read().is_some()><Card view=shown/></Show> }
+    provide_context(shown);
+}
+
+fn use_view() -> Memo<LessonView> {
+    expect_context()
 }
 
 /// A short cut for the keyboard to the main button. It shows only in a lesson, and only while it has the focus.
 #[component]
 pub fn SkipToLesson() -> impl IntoView {
-    view! { <button class="skip" type="button" on:click=|_| browser::focus(MAIN_BUTTON)>{t!("To the lesson")}</button> }
+    let shared = use_shared();
+    view! {
+        <Show when=move || shared.is_led_by(Leads::Lesson)>
+            <button class="skip" type="button" on:click=|_| browser::focus(MAIN_BUTTON)>{t!("To the lesson")}</button>
+        </Show>
+    }
 }
 
+/// The words of the current page. The presenter's `speech` reads them to screen readers.
 #[component]
-fn Card(view: Memo<LessonView>) -> impl IntoView {
-    let send = use_send();
+pub fn Lesson() -> impl IntoView {
+    let view = use_view();
     let dialogs = use_dialogs();
     let shows_other_run = Memo::new(move |_| view.read().shows_other_run);
-    let go_back = move |_| {
-        send(CourseMsg::Return);
-        browser::focus_without_scrolling(MAIN_BUTTON);
-    };
-    let back = move || {
-        view! {
-            <p class="lesson-say">{t!("The page shows another run.")}</p>
-            <footer><button class="primary" type="button" on:click=go_back>{t!("Back to the lesson")}</button></footer>
-        }
-    };
-    // Such a question takes the place of the run, which is otherwise the main landmark.
-    let role = move || (view.read().figure == Some(QuestionFigure::Logs)).then_some("main");
+    let say = Memo::new(move |_| view.read().say.clone());
+    let answer = Memo::new(move |_| view.read().answer.clone());
     view! {
-        <section class="card lesson" role=role aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure.map(QuestionFigure::name)>
+        <section class="card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure.map(QuestionFigure::name)>
             <header>
                 <button
                     class="lesson-place link"
@@ -80,12 +82,40 @@ fn Card(view: Memo<LessonView>) -> impl IntoView {
                 <h2 id="lesson-title">{move || view.read().title.clone()}</h2>
                 <Show when=move || !shows_other_run.get()><Steps view/></Show>
             </header>
-            <Show when=move || !shows_other_run.get() fallback=back>
-                <Current view/>
-                <footer><MainButton view/><Links view/></footer>
-            </Show>
+            <div class="lesson-say">
+                <Show when=move || !shows_other_run.get() fallback=|| t!("The page shows another run.")>
+                    {move || answer.get().map(|answer| view! { <Verdict answer/> })}
+                    {move || text::paragraphs(&say.read())}
+                </Show>
+            </div>
         </section>
     }
+}
+
+#[component]
+pub fn LessonDetails() -> impl IntoView {
+    let view = use_view();
+    view! { <Show when=move || !view.read().shows_other_run><Current view/></Show> }
+}
+
+#[component]
+pub fn LessonButtons() -> impl IntoView {
+    let view = use_view();
+    let send = use_send();
+    let go_back = move |_| {
+        send(CourseMsg::Return);
+        browser::focus_without_scrolling(MAIN_BUTTON);
+    };
+    let back = move || view! { <button class="primary" type="button" on:click=go_back>{t!("Back to the lesson")}</button> };
+    view! {
+        <div class="lesson lesson-buttons">
+            <Show when=move || !view.read().shows_other_run fallback=back><Tools view/><MainButton view/><SkipToForm/></Show>
+        </div>
+    }
+}
+
+fn is_task(view: Memo<LessonView>) -> bool {
+    view.read().kind == "task"
 }
 
 /// The progress bar. A click on a segment leads to its page. The keyboard has Back and Skip for that, and need not pass
@@ -119,10 +149,9 @@ fn Steps(view: Memo<LessonView>) -> impl IntoView {
     }
 }
 
-/// The text of the current page, its question or its answer, and what the run says.
+/// The question of the current page or its answer, and what the run says.
 #[component]
 fn Current(view: Memo<LessonView>) -> impl IntoView {
-    let say = Memo::new(move |_| view.read().say.clone());
     let question = Memo::new(move |_| view.read().question.clone());
     let answer = Memo::new(move |_| view.read().answer.clone());
     let parts = Memo::new(move |_| view.read().parts.clone());
@@ -138,13 +167,16 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
         let name = state.map_or("", TaskState::name);
         (!words.is_empty()).then(|| view! { <p class="lesson-state" data-state=name>{sentence(words)}</p> })
     };
-    // The presenter's `speech` reads these words to screen readers.
+    // Where the list of goals may be out of sight, the pinned strip repeats the next one.
+    let next_goal = move || {
+        if state.read().state != Some(TaskState::Open) || !hint.read().is_empty() {
+            return None;
+        }
+        let goal = parts.get().into_iter().find(|part| part.state == TaskState::Open)?;
+        Some(view! { <b class="next-goal" aria-hidden="true">{sentence(goal.name)}</b> })
+    };
     view! {
-        <div class="lesson-body">
-            <div class="lesson-say">
-                {move || answer.get().map(|answer| view! { <Verdict answer/> })}
-                {move || text::paragraphs(&say.read())}
-            </div>
+        <div class="lesson details" class:task=move || is_task(view)>
             <div class="lesson-now" data-details=has_details>
                 <div>{move || answer.get().map(|answer| view! { <Answer answer/> })}</div>
                 {move || question.get().map(|question| view! { <Question question/> })}
@@ -154,8 +186,8 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
                 <div class="lesson-help">
                     {move || line("lesson-hint", hint.get())}
                     <div class="lesson-status" data-state=move || state.read().state.map_or("", TaskState::name)>
-                        <div>{judgement}</div>
-                        <Show when=move || view.read().offers_help><StartOver/><ShowMe/></Show>
+                        <div>{next_goal}{judgement}</div>
+                        <Show when=move || is_task(view)><StartOver class="link">{t!("Start over")}</StartOver><ShowMe view/></Show>
                     </div>
                 </div>
             </div>
@@ -169,18 +201,18 @@ fn line(class: &'static str, words: String) -> impl IntoView {
 }
 
 #[component]
-fn StartOver() -> impl IntoView {
+fn StartOver(class: &'static str, children: Children) -> impl IntoView {
     let send = use_send();
     let again = move |_| {
         send(CourseMsg::StartOver);
         browser::reveal_stage();
     };
-    view! { <button class="link" type="button" title=t!("Begin this step again") on:click=again>{t!("Start over")}</button> }
+    view! { <button class=class type="button" title=t!("Begin this step again") on:click=again>{children()}</button> }
 }
 
 /// Plays the solution of a task.
 #[component]
-fn ShowMe() -> impl IntoView {
+fn ShowMe(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
     let show = move |_| {
         send(CourseMsg::Show);
@@ -188,7 +220,7 @@ fn ShowMe() -> impl IntoView {
         browser::focus_without_scrolling(MAIN_BUTTON);
     };
     view! {
-        <button class="link" type="button" title=t!("Begin the task again, and see how it is done") on:click=show>{t!("Show me")}</button>
+        <button class="link" type="button" title=t!("Begin the task again, and see how it is done") disabled=move || !view.read().offers_help on:click=show>{t!("Show me")}</button>
     }
 }
 
@@ -251,38 +283,39 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
     }
 }
 
-/// The other buttons beside the main one. On a phone, the rare ones wait in a drawer.
+/// The tools beside the main button.
 #[component]
-fn Links(view: Memo<LessonView>) -> impl IntoView {
+fn Tools(view: Memo<LessonView>) -> impl IntoView {
     let send = use_send();
-    let shared = use_shared();
     let turn = move |direction| send(CourseMsg::Turn(direction));
-    let shows_everything = move || view.read().shows_everything == Some(true);
-    let toggle = move |_| send(CourseMsg::ShowEverything(!untrack(shows_everything)));
+    let shows_everything = Memo::new(move |_| view.read().shows_everything == Some(true));
+    let toggle = move |_| send(CourseMsg::ShowEverything(!shows_everything.get_untracked()));
+    // A task has this button beside its goals.
+    let start_over = || view! { <StartOver class="tool rare lesson-aid">{tool_face(Glyph::Again, t!("Start over"))}</StartOver> };
+    view! {
+        <button class="tool rare lesson-everything" type="button" hidden=move || view.read().shows_everything.is_none() on:click=toggle>
+            {move || tool_face(Glyph::Panels, if shows_everything.get() { t!("Show less") } else { t!("Show everything") })}
+        </button>
+        <button class="tool rare" type="button" disabled=move || !view.read().can_skip on:click=move |_| turn(Direction::Next)>
+            {tool_face(Glyph::Skip, t!("Skip"))}
+        </button>
+        <Show when=move || is_task(view) fallback=start_over>
+            <button class="tool lesson-aid" type="button" disabled=move || !view.read().offers_help on:click=move |_| send(CourseMsg::Hint)>
+                {tool_face(Glyph::Hint, t!("Hint"))}
+            </button>
+        </Show>
+        <button class="tool lesson-back" type="button" disabled=move || !view.read().can_go_back on:click=move |_| turn(Direction::Previous)>
+            {tool_face(Glyph::Back, t!("previous page" => "Back"))}
+        </button>
+    }
+}
+
+#[component]
+fn SkipToForm() -> impl IntoView {
+    let has_form = use_shared().has_form;
     let to_form = move |_| browser::focus(".request :is(select, input)");
     view! {
-        <Show when=move || view.read().offers_help>
-            <button type="button" on:click=move |_| send(CourseMsg::Hint)>{t!("Hint")}</button>
-        </Show>
-        <button
-            type="button"
-            disabled=move || !view.read().can_go_back
-            on:click=move |_| turn(Direction::Previous)
-        >
-            {t!("previous page" => "Back")}
-        </button>
-        <div class="lesson-links">
-            <Show when=move || !view.read().offers_help><StartOver/></Show>
-            <Show when=move || view.read().can_skip>
-                <button class="link" type="button" on:click=move |_| turn(Direction::Next)>{t!("Skip")}</button>
-            </Show>
-            <Show when=move || view.read().shows_everything.is_some()>
-                <button class="lesson-everything link" type="button" on:click=toggle>
-                    {move || if shows_everything() { t!("Show less") } else { t!("Show everything") }}
-                </button>
-            </Show>
-        </div>
-        <Show when=move || shared.has_form.get()>
+        <Show when=move || has_form.get()>
             <button class="skip" type="button" on:click=to_form>{t!("To the form for requests")}</button>
         </Show>
     }

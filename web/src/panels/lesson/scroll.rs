@@ -11,10 +11,10 @@ use crate::browser;
 /// As much of the card as fits below the stage, but at least its first lines.
 const NEW_PAGE: &[&str] = &[
     ".top",
+    ".logs-column:not([inert])",
     ".lesson-now",
-    "[data-page=task] .lesson-status",
     ".lesson-say",
-    ".run:not([inert]) .ring",
+    ".stage:not([inert]) .ring",
     ".lesson > header",
 ];
 /// A hint names servers. An upright window pins it, and so has room for both.

@@ -123,12 +123,12 @@ fn cell_at(cells: &[LogCellView], index: u64) -> Option<LogCellView> {
 }
 
 /// `cell` is `None` once the entry has left the picture.
-fn entry(cell: Memo<Option<LogCellView>>, has_two_lines: Memo<bool>) -> AnyView {
+fn entry(cell: Memo<Option<LogCellView>>, is_split: Memo<bool>) -> AnyView {
     let shared = use_shared();
     let view = Memo::new(move |_| {
-        let has_two_lines = has_two_lines.get();
+        let is_split = is_split.get();
         let entry = cell.read().as_ref().map(|cell| cell.in_grid(&shared.names.read(), shared.parts.get()));
-        EntryView { has_two_lines, ..entry.unwrap_or_default() }
+        EntryView { is_split, ..entry.unwrap_or_default() }
     });
     view! { <Entry view/> }.into_any()
 }

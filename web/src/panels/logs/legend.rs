@@ -37,6 +37,8 @@ pub(super) fn Legend(view: Signal<LogView>) -> impl IntoView {
     };
     view! {
         <ul class="log-legend" aria-label=t!("How an entry is drawn")>
+            // Only the first lesson has to say what a log is.
+            <li hidden=move || !hides_terms()>{tr!("{log}: the changes, in order", log = t!("Log"))}</li>
             <li data-unused=no_row_has(|row| row.last > 0)>
                 <i class="entry" data-hue=hue data-look="committed"></i><span>{move || known_as(committed_word(shared.parts.get()))}</span>
                 <i class="entry" data-hue=hue data-look="open"></i>{t!("legend" => "not yet")}

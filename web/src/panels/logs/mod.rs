@@ -13,6 +13,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::panels::logs::cell::cell_id;
 use mini_raft_presenter::panels::logs::columns::Column;
+use mini_raft_presenter::panels::logs::fit::{Fit, RowSize};
 use mini_raft_presenter::panels::logs::focus::Focus;
 use mini_raft_presenter::panels::logs::picture::{PictureOptions, log_picture};
 use mini_raft_presenter::panels::logs::removal_line::RemovalLine;
@@ -26,9 +27,8 @@ use self::controls::Controls;
 use self::legend::{Legend, ProofLegend};
 use self::row::{Row, equality_sign};
 use self::side_column::side_titles;
-use crate::browser;
 use crate::state::{Refresh, deduplicated, effect, use_run, use_shared};
-use crate::ui::{Entry, For, Term, around, sentence, watch_size};
+use crate::ui::{Entry, For, Term, sentence, watch_size};
 
 /// With more logs than this, the rows are lower on a phone.
 const FEW_LOGS_MAX: usize = 5;
@@ -38,9 +38,7 @@ pub fn Logs() -> impl IntoView {
     let shared = use_shared();
     let run = use_run();
     let width_px = RwSignal::new(0.0);
-    let height_px = RwSignal::new(page_height());
-    let listener = window_event_listener_untyped("resize", move |_| height_px.set(page_height()));
-    on_cleanup(move || listener.remove());
+    let row_size = RwSignal::new(RowSize::ASSUMED);
     let focus = RwSignal::new(Focus::default());
     let run_id = run.view(Refresh::Event, |session| session.run().id());
     effect(move || {
@@ -55,7 +53,7 @@ pub fn Logs() -> impl IntoView {
         let is_about_terms = teaches_indexes || shared.are_logs_the_subject.get() || are_logs_given(session);
         let options = PictureOptions {
             width_px: width_px.get(),
-            height_px: height_px.get(),
+            row_size: row_size.get(),
             parts,
             is_about_terms,
             focus: focus.get(),
@@ -66,31 +64,30 @@ pub fn Logs() -> impl IntoView {
         picture
     });
     let view = deduplicated(move || view.get());
-    let scale_px = Memo::new(move |_| view.read().scale_px.unwrap_or_default());
-    effect(move || shared.column_font_px.set(scale_px.get()));
-    view! { <Picture view focus width_px/> }.into_any()
+    view! { <Picture view focus width_px row_size/> }.into_any()
 }
 
-/// Returns the window's height. In an upright window, the stage and the caption take about a third of it.
-fn page_height() -> f64 {
-    let height = document().document_element().map_or(0.0, |root| f64::from(root.client_height()));
-    if browser::media_matches("(orientation: portrait)") { height * 2.0 / 3.0 } else { height }
-}
-
-/// Draws the logs, and reports their width and what the user looks at.
+/// Draws the logs, and reports their width, the size of a row, and what the user looks at.
 #[component]
 fn Picture(
     #[prop(into)] view: Signal<LogView>,
     focus: RwSignal<Focus>,
     width_px: RwSignal<f64>,
+    row_size: RwSignal<RowSize>,
 ) -> impl IntoView {
     let shared = use_shared();
     let controls = Controls::new(view, focus);
     let strip = controls.strip;
     let fit = Memo::new(move |_| view.read().fit.clone());
-    // Unlike the size on the screen, this width is not magnified on a projector.
-    let resized =
-        move |_, _| width_px.set(strip.get_untracked().map_or(0.0, |strip| f64::from(strip.client_width())));
+    let resized = move |width: f64, _| width_px.set(width.floor());
+    // The ruler is 1em wide, and as high as a row. What the logs hold cannot change that.
+    let measure = move |font_px: f64, height_px: f64| {
+        if font_px > 0.0 {
+            row_size.set(RowSize { font_px, height_px });
+        }
+    };
+    let has_slots = move || shared.has(Feature::Slots);
+    let has_entries = move || shared.has(Feature::Logs);
     // The selected entry may have left its log.
     let selected_id = move || {
         let view = view.read();
@@ -106,12 +103,15 @@ fn Picture(
     view! {
         <div
             class="logs"
-            class:in-laboratory=move || shared.shows(Part::Laboratory)
+            class:has-slots=has_slots
+            class:one-line=move || has_slots() && row_size.get().has_one_line()
+            class:has-removal=move || removal.read().is_some()
+            style=("--logs", move || view.read().rows.len().to_string())
             class:folded=move || fit.read().is_folded
             lang=move || shared.shows(Part::Laboratory).then_some("en")
             class:highlighted=move || shared.highlights(Part::Logs)
-            hidden=move || !shared.shows(Part::Logs) && beside.read().is_empty()
-            data-logs=shows(Part::Logs)
+            hidden=move || !has_entries() && beside.read().is_empty()
+            data-logs=move || has_entries().to_string()
             data-poll=move || !beside.read().is_empty()
             class:has-bands=move || view.read().has_bands
             class:compares-ends=move || view.read().notes.iter().any(|note| note.decisive.is_some())
@@ -121,13 +121,13 @@ fn Picture(
             class:tight=move || fit.read().scrolls
             data-narrow=move || fit.read().is_narrow.then_some("")
         >
-            <h2>{around(t!("{log}: the changes, in order"), view! { <b><Term id="log">{t!("Log")}</Term></b> })}</h2>
+            <i class="log-ruler" use:watch_size=measure></i>
             <div
                 class="log-scroll"
                 role="grid"
                 tabindex="0"
                 data-scrolls=""
-                aria-label=move || if shared.shows(Part::Logs) { t!("Logs of all servers") } else { t!("Votes of all servers") }
+                aria-label=move || if has_entries() { t!("Logs of all servers") } else { t!("Votes of all servers") }
                 aria-activedescendant=selected_id
                 class:held=move || !focus.read().held.is_empty()
                 node_ref=strip
@@ -142,25 +142,31 @@ fn Picture(
                     role="presentation"
                     data-many=move || { view.read().rows.len() > FEW_LOGS_MAX }
                     style=("--columns", move || fit.read().widths().len().to_string())
-                    style=("--logs", move || view.read().rows.len().to_string())
                     style=("--fit", move || format!("{:.1}px", fit.read().font_px))
                     style=("--widths", move || fit.read().widths().join(" "))
                 >
                     <div class="log-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
-                        <span class="log-name" role="columnheader"><Show when=move || shared.shows(Part::Indexes) fallback=move || move || if shared.shows(Part::Logs) { t!("entry") } else { t!("server") }><Term id="index"/></Show></span>
+                        <span class="log-name" role="columnheader">
+                            <Show when=has_entries fallback=|| t!("server")>
+                                <Show when=move || !shared.highlights(Part::Indexes) fallback=|| view! { <Term id="index"/> }>
+                                    <b><Term id="log">{t!("Logs")}</Term></b>
+                                </Show>
+                            </Show>
+                        </span>
                         <i role="presentation"></i>
                         {move || fit.read().columns.iter().copied().map(heading).collect_view()}
+                        {move || fit.read().slots.iter().map(|slot| view! { <span aria-hidden="true">{slot.heading()}</span> }).collect_view()}
                         {move || side_titles(&beside.read())}
                     </div>
                     <For each=nodes key=|node| *node let:node><Row view beside fit message node controls/></For>
+                    // Screen readers get a removal from the news, and from the row of each log.
+                    <div class="log-removal" aria-hidden="true" hidden=move || !has_slots()>
+                        {move || removal.get().map(|line| removal_line(line, &fit.read()))}
+                    </div>
                 </div>
             </div>
-            // Screen readers get a removal from the news, and from the row of each log.
-            <div class="log-removal" aria-hidden="true" hidden=move || !shared.has(Feature::ScaledLogs)>
-                {move || removal.get().map(removal_line)}
-            </div>
             <Show when=move || focus.read().opened.is_some() && fit.read().is_folded>
-                <button class="fold-again" type="button" on:click=move |_| controls.close()>{t!("Fold again")}</button>
+                <button class="link fold-again" type="button" on:click=move |_| controls.close()>{t!("Fold again")}</button>
             </Show>
             <Show when=move || !shared.has(Feature::Findings) fallback=ProofLegend><Legend view/></Show>
             <p class="log-remark" aria-hidden="true">{move || sentence(remark.get())}</p>
@@ -175,7 +181,18 @@ fn heading(column: Column) -> impl IntoView {
     view! { <span class="log-heading" class:differs=column.differs role="columnheader">{column.heading()}{sign}</span> }
 }
 
-fn removal_line(line: RemovalLine) -> impl IntoView {
-    let entries = line.entries.into_iter().map(|entry| view! { <Entry view=entry/> });
-    view! { <p><b>{sentence(line.who)}</b> " " {line.what}</p> {entries.collect_view()} }
+fn removal_line(line: RemovalLine, fit: &Fit) -> AnyView {
+    let words_end = match line.entries.first() {
+        Some(first) => fit.line_before(*first.indexes.start()).to_string(),
+        None => "-1".to_owned(),
+    };
+    let entries = line.entries.into_iter().map(|removed| {
+        let columns = fit.place(*removed.indexes.start(), *removed.indexes.end()).columns;
+        view! { <span style:grid-column=columns><Entry view=removed.entry/></span> }
+    });
+    view! {
+        <p style:grid-column-end=words_end>{sentence(line.words)}</p>
+        {entries.collect_view()}
+    }
+    .into_any()
 }

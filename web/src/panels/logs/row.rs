@@ -18,7 +18,7 @@ use super::controls::Controls;
 use super::side_column::side_cells;
 use crate::panels::by_hand::places;
 use crate::state::use_shared;
-use crate::ui::{Entry, node_name, sentence};
+use crate::ui::{Entry, For, node_name, sentence};
 
 /// One row of the grid: a server's name and role, its snapshot and entries, the leader's indexes for it, and its vote.
 #[component]
@@ -63,6 +63,10 @@ pub(super) fn Row(
         fit.column_at(index).filter(|column| !column.is_fold).map(|_| fit.line_before(index))
     };
     let line_after = move || fit.read().line_after(row.read().last).to_string();
+    let empty_lines =
+        Memo::new(
+            move |_| if shared.has(Feature::Slots) { fit.read().empty_lines(row.read().last) } else { 0..0 },
+        );
     let replaced = Memo::new(move |_| {
         let view = view.read();
         let line = view.removal.as_ref().filter(|line| line.removed_at.contains(&node))?;
@@ -113,6 +117,9 @@ pub(super) fn Row(
                 {move || (snapshot.get() > 0).then(|| row.read().snapshot_words())}
             </span>
             <Cells view row cells fit controls/>
+            <For each=move || empty_lines.get() key=|line| *line let:line>
+                <i class="slot" role="presentation" style:grid-column=line.to_string()></i>
+            </For>
             {move || shared.has(Feature::Moves).then(|| places(node, column))}
             <i class="log-earlier" style=("--end", line_after) aria-hidden="true" hidden=move || row.read().last == 0></i>
             {frames}

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_presenter::cluster_view::log::{LogCell, LogIndexes, LogProgress, LogRow};
 use mini_raft_presenter::msg::{Msg, Selection, SelectionMsg};
-use mini_raft_presenter::panels::logs::fit::fit;
+use mini_raft_presenter::panels::logs::fit::{RowSize, fit};
 use mini_raft_presenter::panels::logs::focus::Focus;
 use mini_raft_presenter::panels::logs::view::LogView;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -43,7 +43,7 @@ async fn strip_of(logs: LogView) -> (RwSignal<LogView>, Mounted) {
     let view = RwSignal::new(logs);
     let mounted = Mounted::new(move || {
         let fitted = Memo::new(move |_| LogView { fit: fit(&view.read(), 800.0, false), ..view.get() });
-        view! { <Picture view=fitted focus=RwSignal::new(Focus::default()) width_px=RwSignal::new(0.0)/> }
+        view! { <Picture view=fitted focus=RwSignal::new(Focus::default()) width_px=RwSignal::new(0.0) row_size=RwSignal::new(RowSize::ASSUMED)/> }
     });
     settled().await;
     (view, mounted)

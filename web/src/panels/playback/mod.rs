@@ -10,34 +10,40 @@ use mini_raft_presenter::links::fragment;
 use mini_raft_presenter::msg::{BranchMsg, LibraryMsg, PlaybackMsg};
 use mini_raft_presenter::panels::playback::strings::speed_words;
 use mini_raft_presenter::panels::playback::view::{ClockView, clock_view};
-use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::session::speed::{SLIDER_STEPS, speed_at, step_of};
+use mini_raft_presenter::session::{Feature, Leads};
 use mini_raft_presenter::shared::Micros;
 use mini_raft_presenter::t;
 use mini_raft_presenter::text::{moment, moments};
 use web_sys::KeyboardEvent;
 
-use super::stage::HealAll;
+use super::by_hand::LetItRun;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
-use crate::ui::{Glyph, Icon};
+use crate::ui::{Glyph, tool_face};
 
 /// The playback controls. Play and Learn have only a few.
 #[component]
 pub fn Playback() -> impl IntoView {
     let shared = use_shared();
     let clock = use_run().view(Refresh::Frame, clock_view);
-    let is_laboratory = move || shared.shows(Part::Laboratory);
     view! {
         <div class="playback" role="group" aria-label=t!("Playback")>
-            <Steps clock/>
+            <Show when=move || shared.has(Feature::Moves) fallback=move || view! { <Steps clock/> }><LetItRun/></Show>
             <Show when=move || shared.has(Feature::Undo)><Undo/></Show>
             <Show when=move || shared.has(Feature::StartOver)><Restart/></Show>
             <Show when=move || shared.has(Feature::Moves)><Redo/></Show>
-            <HealAll/>
-            <Speed/>
-            <Show when=is_laboratory fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
         </div>
+    }
+}
+
+#[component]
+pub fn SpeedAndClock() -> impl IntoView {
+    let shared = use_shared();
+    let clock = use_run().view(Refresh::Frame, clock_view);
+    view! {
+        <Show when=move || !shared.has(Feature::Moves)><Speed/></Show>
+        <Show when=move || shared.shows(Part::Laboratory) fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
     }
 }
 
@@ -51,6 +57,7 @@ pub fn Steps(
     let dispatcher = use_dispatcher();
     let shared = use_shared();
     let plays = Memo::new(move |_| clock.read().playing);
+    let name = move || if plays.get() { t!("playback" => "Pause") } else { t!("playback" => "Play") };
     let has_steps = move || shared.has(Feature::StepButtons);
     let toggle = move |_| {
         if plays.get_untracked() {
@@ -65,34 +72,35 @@ pub fn Steps(
     };
     view! {
         <div class="segments">
+            <button
+                class="tool play"
+                class:rare=move || shared.is_led_by(Leads::Lesson)
+                type="button"
+                aria-label=name
+                title=t!("Play or pause (space)")
+                on:click=toggle
+            >
+                {move || tool_face(if plays.get() { Glyph::Pause } else { Glyph::Play }, name())}
+            </button>
             <Show when=has_steps>
                 <button
+                    class="tool rare"
                     type="button"
                     aria-label=t!("Step back")
                     title=t!("Step back (left arrow)")
                     disabled=move || !clock.read().can_step_back
                     on:click=move |_| dispatcher.send(PlaybackMsg::StepBack)
                 >
-                    <Icon glyph=Glyph::StepBack/>
+                    {tool_face(Glyph::StepBack, t!("Step back"))}
                 </button>
-            </Show>
-            <button
-                class:primary=move || shared.shows(Part::Laboratory)
-                type="button"
-                aria-label=move || if plays.get() { t!("playback" => "Pause") } else { t!("playback" => "Play") }
-                title=t!("Play or pause (space)")
-                on:click=toggle
-            >
-                {move || view! { <Icon glyph=if plays.get() { Glyph::Pause } else { Glyph::Play }/> }}
-            </button>
-            <Show when=has_steps>
                 <button
+                    class="tool rare"
                     type="button"
                     aria-label=t!("Step forward")
                     title=t!("Step forward (right arrow)")
                     on:click=move |_| dispatcher.send(PlaybackMsg::StepForward)
                 >
-                    <Icon glyph=Glyph::StepForward/>
+                    {tool_face(Glyph::StepForward, t!("Step forward"))}
                 </button>
             </Show>
         </div>
@@ -102,11 +110,13 @@ pub fn Steps(
 #[component]
 fn Undo() -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let timeline = use_shared().timeline;
+    let shared = use_shared();
+    let timeline = shared.timeline;
+    let is_rare = move || shared.is_led_by(Leads::Lesson) || shared.is_led_by(Leads::Answer);
     let undo = move |_| dispatcher.send(BranchMsg::Undo);
     view! {
-        <button type="button" title=t!("Undo the last action (Ctrl Z)") disabled=move || !timeline.read().can_undo on:click=undo>
-            {t!("Undo")}
+        <button class="tool" class:rare=is_rare type="button" title=t!("Undo the last action (Ctrl Z)") disabled=move || !timeline.read().can_undo on:click=undo>
+            {tool_face(Glyph::Undo, t!("Undo"))}
         </button>
     }
 }
@@ -118,8 +128,8 @@ fn Redo() -> impl IntoView {
     let timeline = use_shared().timeline;
     let redo = move |_| dispatcher.send(BranchMsg::Redo);
     view! {
-        <button class="redo" type="button" title=t!("Redo the move (Ctrl Y)") disabled=move || !timeline.read().can_redo on:click=redo>
-            {t!("Redo")}
+        <button class="tool rare" type="button" title=t!("Redo the move (Ctrl Y)") disabled=move || !timeline.read().can_redo on:click=redo>
+            {tool_face(Glyph::Redo, t!("Redo"))}
         </button>
     }
 }
@@ -130,8 +140,8 @@ fn Restart() -> impl IntoView {
     let scenario = use_shared().scenario;
     let restart = move |_| dispatcher.send(LibraryMsg::Restart { seed: scenario.read_untracked().seed });
     view! {
-        <button class="square" type="button" aria-label=t!("Start over") title=t!("Start over") on:click=restart>
-            <Icon glyph=Glyph::Again/>
+        <button class="tool rare" type="button" on:click=restart>
+            {tool_face(Glyph::Again, t!("Start over"))}
         </button>
     }
 }
@@ -165,7 +175,7 @@ fn Speed() -> impl IntoView {
         }
     };
     view! {
-        <label class="speed">
+        <label class="speed rare">
             <span class="speed-label">{t!("Speed")}</span>
             <span class="speed-words" aria-hidden="true">{words}</span>
             <input
@@ -186,7 +196,7 @@ fn Speed() -> impl IntoView {
 #[component]
 fn Clock(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
     view! {
-        <span class="clock-place">
+        <span class="clock-place rare">
             <span
                 class="clock"
                 role="timer"

@@ -1,4 +1,4 @@
-//! What belongs to the stage, but stands below the logs: the note, the legend of the shapes, and the actions on the whole cluster.
+//! What belongs to the stage, but stands below the logs: a lease, the note, and the legend of the shapes.
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
@@ -7,26 +7,24 @@ use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::stage_layout::messages_in_flight::MessageShape;
 use mini_raft_presenter::t;
 
-use super::ClusterActions;
 use super::lease::LeaseBars;
 use super::note::Note;
 use crate::state::use_shared;
 use crate::ui::{CloseButton, around, explained};
 
 #[component]
-pub fn Footer() -> impl IntoView {
+pub fn Footer(has_note: Signal<bool>) -> impl IntoView {
     let shared = use_shared();
     view! {
-        <div class="stage-foot" data-experiments=move || shared.shows(Part::WhatIf)>
+        <div class="stage-foot">
             <LeaseBars/>
-            <Note/>
+            <Show when=move || has_note.get()><Note/></Show>
             <Show when=move || shared.shows(Part::Laboratory)>
                 <Legend/>
                 <Show when=move || shared.has(Feature::Findings)>
                     <p class="inferred-note">{around(t!("{role} = inferred, not proven"), view! { <i>{t!("follower")}"?"</i> })}</p>
                 </Show>
             </Show>
-            <Show when=move || !shared.has(Feature::ActionRow)><ClusterActions/></Show>
         </div>
     }
 }

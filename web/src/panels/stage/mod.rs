@@ -37,7 +37,7 @@ use web_sys::Event;
 
 pub use self::animation::{Animation, movement};
 use self::canvas::CANVAS;
-pub use self::cluster_actions::{ClusterActions, HealAll};
+pub use self::cluster_actions::{ClusterActions, CutHint};
 pub use self::footer::Footer;
 use self::lanes::Lanes;
 use self::lasso::Lasso;

@@ -13,7 +13,7 @@ const NARROW_LINE_EM: f64 = 21.5;
 const WIDE_LINE_EM: f64 = 28.0;
 /// The most lines of a note. A lesson's card gives way to a longer note. Elsewhere, that would move what stands below it.
 const LINES_IN_LEARN: f64 = 3.0;
-/// Two lines, less what a line break and the button beside them take.
+/// Two lines, less what a line break takes.
 const LINES_ELSEWHERE: f64 = 1.8;
 
 /// The note. It is hidden from screen readers, which get the same sentences on the stage.

@@ -4,11 +4,10 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::graphics::text_width::text_width;
-use mini_raft_presenter::panels::checks::view::ChecksView;
 use mini_raft_presenter::panels::state_machines::status::{FormStatus, form_status};
 use mini_raft_presenter::panels::state_machines::table::{DataTable, Room, applied_heading, data_table};
 use mini_raft_presenter::panels::state_machines::view::{RequestState, state_view};
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 
 use super::Requests;
@@ -22,7 +21,7 @@ const ASSUMED_WIDTH: f64 = 26.0;
 
 /// The data of all servers: a row for each server, and a column for each key.
 ///
-/// Play and the laboratory show it once the run has a second key. Otherwise the stage shows the key that matters, and a
+/// A free run shows it from the start. Otherwise the stage shows the key that matters, and a
 /// plain table appears only while a server is selected. Screen readers and scripts can always read it.
 #[component]
 pub fn ServerData() -> impl IntoView {
@@ -47,6 +46,7 @@ pub fn ServerData() -> impl IntoView {
     let is_wanted = Memo::new(move |_| {
         !shared.shows(Part::Logs) || shared.stage.read().nodes.iter().any(|node| node.selected)
     });
+    let has_no_data = move || table.read().rows.iter().all(|row| row.applied.is_empty());
     let is_open = move || {
         has_table.get() || (!shared.shows(Part::Laboratory) && is_wanted.get() && shared.has_more_data.get())
     };
@@ -54,8 +54,9 @@ pub fn ServerData() -> impl IntoView {
         <div
             class="server-data"
             class:data-table=move || has_table.get()
+            class:vacant=move || latest_keys.read().is_empty()
             class:for-screen-readers=move || !is_open()
-            hidden=move || !shared.shows(Part::Data) || (is_copy.get() && !has_table.get())
+            hidden=move || !shared.has(Feature::Column) || !shared.shows(Part::Data) || (is_copy.get() && !has_table.get())
             tabindex=move || is_open().then_some("0")
             data-scrolls=""
             role="group"
@@ -67,7 +68,7 @@ pub fn ServerData() -> impl IntoView {
                     <tr>
                         <Show when=move || has_table.get() fallback=|| view! { <td></td> }>
                             <th scope="col">{t!("Data")}</th>
-                            <th scope="col">{applied_heading()}</th>
+                            <th scope="col"><span class:for-screen-readers=has_no_data>{applied_heading()}</span></th>
                         </Show>
                         <For each=move || latest_keys.get() key=Clone::clone children=key_heading/>
                         <For each=move || other_keys.get() key=Clone::clone let:key>
@@ -79,7 +80,8 @@ pub fn ServerData() -> impl IntoView {
             </table>
             <Show when=move || has_table.get() && (is_expanded.get() || table.read().has_more_keys)>
                 <button class="link" type="button" on:click=move |_| is_expanded.set(!is_expanded.get_untracked())>
-                    {move || if is_expanded.get() { t!("Fewer keys") } else { t!("More keys") }}
+                    <span aria-hidden="true">{move || if is_expanded.get() { t!("keys" => "fewer") } else { t!("keys" => "more") }}</span>
+                    <span class="for-screen-readers">{move || if is_expanded.get() { t!("Fewer keys") } else { t!("More keys") }}</span>
                 </button>
             </Show>
         </div>
@@ -92,8 +94,14 @@ fn use_columns(room: impl Fn() -> Room + Send + Sync + 'static) -> Columns {
     let open_tab = use_preferences().tab;
     let is_copy = Memo::new(move |_| shared.shows(Part::Laboratory) && *open_tab.read() == tab::STATE);
     let view = use_run().view(Refresh::Text, state_view);
+    let shown_keys = StoredValue::new(Vec::new());
     let table = use_run().view(Refresh::Event, move |session| {
-        if shared.has_data_table.get() { data_table(session, room()) } else { DataTable::default() }
+        if !shared.has_data_table.get() {
+            return DataTable::default();
+        }
+        let table = data_table(session, room(), &shown_keys.read_value());
+        shown_keys.set_value(table.keys.clone());
+        table
     });
     let latest_keys = deduplicated(move || table.read().keys.clone());
     let other_keys = deduplicated(move || {
@@ -117,11 +125,9 @@ pub fn RequestForm() -> impl IntoView {
     let shared = use_shared();
     let view = use_run().view(Refresh::Text, state_view);
     let status = use_run().view(Refresh::Text, form_status);
-    // The verdict of the safety checks stands at the end of the answer's line, so the style sheet needs its width.
-    let verdict_width = || format!("{:.1}em", text_width(ChecksView::default().verdict()));
     let answer = move || {
         view! {
-            <p class="request-answer" style=("--verdict", verdict_width()) data-state=move || status.read().state.map(RequestState::name)>
+            <p class="request-answer" data-state=move || status.read().state.map(RequestState::name)>
                 <span class:for-screen-readers=move || !status.read().shows_result>{move || sentence(&status.read().result)} " "</span>
                 <span class="request-exceptions" aria-live="polite"><Exceptions status/></span>
             </p>
@@ -131,7 +137,6 @@ pub fn RequestForm() -> impl IntoView {
         <div
             class="request-place"
             class:highlighted=move || shared.highlights(Part::Requests)
-            hidden=move || !shared.has_form.get()
         >
             <Form view/>
             <Show when=move || shared.shows(Part::Laboratory) fallback=answer>

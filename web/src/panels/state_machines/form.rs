@@ -57,7 +57,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         let is_suggestion = !is_typed.get_value() && CITIES.contains(&value.read_untracked().as_str());
         if let Some(city) = city.get()
             && is_suggestion
-            && shared.has(Feature::Introduction)
+            && shared.has(Feature::SuggestedValues)
         {
             value.set(city.to_owned());
         }
@@ -80,8 +80,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     view! {
         <form class="request" aria-label=t!("Send a request") on:submit=send>
             <label class="request-operation" class:highlighted=move || shared.highlights(Part::Reads)>
-                <span>{t!("Operation")}</span>
-                <select aria-label=t!("Operation") on:change=choose_operation>
+                <select aria-label=t!("Operation") data-operation=move || operation.get().name() on:change=choose_operation>
                     <For each=offered key=|choice| *choice let:choice>
                         <option value=choice.name() prop:selected=move || operation.get() == choice>{choice.label()}</option>
                     </For>

@@ -1,16 +1,19 @@
 //! The menu of languages, and the offer of the browser's language.
 
 use leptos::prelude::*;
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 
 use crate::browser::{self, ENGLISH, Language};
-use crate::state::{Dialog, LanguageChoice, use_dialogs};
+use crate::panels::by_hand::ByHandButton;
+use crate::state::{Dialog, LanguageChoice, use_dialogs, use_shared};
 use crate::ui::{CloseButton, Glyph, Icon};
 
-/// The button and its menu, if there is anything to choose. On a phone, the menu also stands in for Share and Help.
+/// The button and its menu, if there is anything to choose. On a phone, the menu also stands in for the buttons beside it.
 #[component]
 pub(super) fn LanguageMenu() -> impl IntoView {
     let choice = use_context::<LanguageChoice>()?;
+    let shared = use_shared();
     let item = move |tag: String, name: String, remark: String| {
         let is_shown = tag == *choice.shown.read_untracked();
         let choose = choose(choice, &tag);
@@ -43,13 +46,17 @@ pub(super) fn LanguageMenu() -> impl IntoView {
                 aria-busy=move || choice.awaited.read().is_some().then_some("true")
             >
                 <span class="off-phone"><Icon glyph=Glyph::Language/><span class="for-screen-readers">{t!("Language")}</span></span>
-                <span class="on-phone"><b aria-hidden="true">"···"</b><span class="for-screen-readers">{t!("Menu")}</span></span>
+                <span class="on-phone"><Icon glyph=Glyph::Menu/><span class="for-screen-readers">{t!("Menu")}</span></span>
             </button>
             <div class="language-menu" id="language-menu" popover="auto" role="dialog" aria-labelledby="language-menu-title">
                 <header role="none">
                     <h2 id="language-menu-title"><span class="off-phone">{t!("Language")}</span><span class="on-phone">{t!("Menu")}</span></h2>
                     <CloseButton popover="language-menu"/>
                 </header>
+                <Show when=move || shared.has(Feature::TeachByHand)>
+                    <ByHandButton class="on-phone" attr:popovertarget="language-menu"/>
+                </Show>
+                <Show when=move || shared.has(Feature::TypeLogs)>{dialog_button(t!("Type logs …"), Dialog::TypedLogs)}</Show>
                 {dialog_button(t!("Share and save"), Dialog::Share)}
                 {dialog_button(t!("Help"), Dialog::Help)}
                 <h3 class="on-phone">{t!("Language")}</h3>

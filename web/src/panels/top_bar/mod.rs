@@ -1,4 +1,5 @@
-//! The top bar: the name, the views, the language, share and help. The laboratory adds the scenario, the checks and a menu of tools.
+//! The top bar: the name, the views, the checks, and the buttons that leave the run. The laboratory adds the scenario
+//! and a menu of tools.
 
 mod language;
 #[cfg(test)]
@@ -7,20 +8,23 @@ mod tools;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::msg::{Msg, PageView, Projector};
+use mini_raft_presenter::msg::{Embedding, Msg, PageView, Projector};
 use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 
 use self::language::{LanguageMenu, LanguageOffer};
 use self::tools::Tools;
+use super::by_hand::ByHandButton;
 use super::checks::Checks;
+use super::faq::ReplayButton;
+use super::playback::FullPage;
 use super::scenarios::ScenarioMenu;
 use super::source::Source;
 use crate::browser;
 use crate::panels::lesson::SkipToLesson;
 use crate::state::{Dialog, remember_view, use_dialogs, use_dispatcher, use_shared};
-use crate::ui::{Glyph, Icon};
+use crate::ui::{Glyph, Icon, TypeLogsButton};
 
 #[component]
 pub fn TopBar() -> impl IntoView {
@@ -35,11 +39,14 @@ pub fn TopBar() -> impl IntoView {
             <div class="top-run">
                 <Show when=move || shared.has(Feature::ScenarioMenu)><ScenarioMenu/></Show>
                 <Source/>
-                <Show when=move || has_all() && shared.shows(Part::Checks)><Checks/></Show>
+                <Show when=move || !shared.has(Feature::Findings)><Checks/></Show>
                 <Show when=has_all><Tools/></Show>
             </div>
             <Show when=move || shared.has(Feature::LanguageOffer)><LanguageOffer/></Show>
             <div class="top-end">
+                <Show when=move || shared.has(Feature::FullPageLink)><FullPage/></Show>
+                <Show when=move || shared.has(Feature::TeachByHand)><ByHandButton class="by-hand-open"/></Show>
+                <Show when=move || shared.has(Feature::TypeLogs)><TypeLogsButton class="other-logs"/></Show>
                 <Show when=move || shared.screen.get().is_on_projector><ProjectorButton/></Show>
                 <LanguageMenu/>
                 <button
@@ -63,6 +70,24 @@ pub fn TopBar() -> impl IntoView {
                     "?"
                 </button>
             </div>
+        </header>
+    }
+}
+
+/// The slim header of an embedded page that has no top bar.
+#[component]
+pub fn FrameHeader() -> impl IntoView {
+    let shared = use_shared();
+    let is_in_answer_page = move || shared.screen.get().embedding == Embedding::AnswerPage;
+    view! {
+        <header class="frame-header">
+            <h1 class="for-screen-readers" translate="no">"Mini-Raft"</h1>
+            <Show when=is_in_answer_page>
+                {move || shared.faq_entry.get().map(|entry| view! { <ReplayButton entry class="link faq-again"/> })}
+            </Show>
+            <Source/>
+            <Show when=move || !shared.has(Feature::Findings)><Checks/></Show>
+            <FullPage/>
         </header>
     }
 }

@@ -60,9 +60,7 @@ pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> 
         return None;
     }
     let case = session.counterexample();
-    let search = session.counterexamples.search();
-    let search =
-        search.filter(|search| search.is_running || search.found_nothing || !search.error.is_empty());
+    let search = session.counterexamples.shown_search();
     let rules = case.map(|case| &case.rules).or(search.map(|search| &search.rules))?;
     Some(CounterexampleView {
         title: strings::title(rules),

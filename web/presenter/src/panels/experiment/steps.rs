@@ -28,6 +28,8 @@ pub struct Step {
     pub sentence: &'static str,
     /// The name of the button, and what it does. `None` while there is only something to watch.
     pub button: Option<(String, Vec<Msg>)>,
+    /// Whether the visitor is busy with cut links of their own. The card then asks for no attention.
+    pub is_quiet: bool,
 }
 
 /// What the steps depend on.
@@ -51,13 +53,14 @@ pub(super) fn next_step(experiment: Option<Experiment>, session: &PageSession) -
 
     // The visitor may have done anything to the cluster, so first deal with the obstacles to the experiment.
     if now.state == State::Disconnected && has_broken_link(world) {
-        return heal(t!("No side has a majority. Heal the links."));
+        return Step { is_quiet: true, ..heal(t!("No side has a majority. Heal the links.")) };
     }
     // Such a cluster has a different majority than the experiments assume, or cannot elect another leader.
     if now.results.has_lost_voter() || lost_disks > 1 || matches!(now.state, State::TooSlow(_)) {
         return Step {
             sentence: t!("The experiment cannot work in this run any more."),
             button: Some((tr!("Start over"), vec![LibraryMsg::LoadPlayScenario.into()])),
+            is_quiet: false,
         };
     }
     // Two experiments are about a partition, so they expect cut links.
@@ -261,8 +264,8 @@ fn switch_on(machine: &Machine) -> ClusterMsg {
     if machine.status() == Status::Paused { ClusterMsg::Resume(node) } else { ClusterMsg::Restart(node) }
 }
 
-pub(super) fn heal_first() -> Step {
-    heal(t!("This experiment starts with all links working."))
+fn heal_first() -> Step {
+    Step { is_quiet: true, ..heal(t!("This experiment starts with all links working.")) }
 }
 
 fn heal(sentence: &'static str) -> Step {
@@ -270,9 +273,9 @@ fn heal(sentence: &'static str) -> Step {
 }
 
 fn offer(sentence: &'static str, name: String, actions: impl IntoIterator<Item = ClusterMsg>) -> Step {
-    Step { sentence, button: Some((name, actions.into_iter().map(Msg::Cluster).collect())) }
+    Step { sentence, button: Some((name, actions.into_iter().map(Msg::Cluster).collect())), is_quiet: false }
 }
 
 fn watch(sentence: &'static str) -> Step {
-    Step { sentence, button: None }
+    Step { sentence, button: None, is_quiet: false }
 }

@@ -2,9 +2,8 @@
 
 use mini_raft_core::sim::{Client, World};
 use mini_raft_course::experiments::{Experiment, SERVERS, acts_for_visitor};
-use mini_raft_sim::servers::has_broken_link;
 
-use super::steps::{Step, heal_first, next_step, success};
+use super::steps::{Step, next_step, success};
 use crate::msg::{ClusterMsg, Msg, PlaybackMsg};
 use crate::session::{Feature, PageSession};
 use crate::tr;
@@ -22,10 +21,6 @@ pub struct ExperimentView {
     /// What the run has shown since the visitor's last action. It stays until the next, so nobody has to read fast.
     pub success: Option<&'static str>,
     pub step: Step,
-    /// Whether the visitor has done nothing yet, and so needs few controls.
-    pub is_untouched: bool,
-    /// Whether no log has a write yet.
-    pub are_logs_empty: bool,
 }
 
 impl ExperimentView {
@@ -51,7 +46,6 @@ pub fn experiment_view(session: &PageSession) -> Option<ExperimentView> {
         return None;
     }
     let results = session.run().results();
-    let world = session.world();
     let done = Experiment::ALL.map(|experiment| results.is_done(experiment));
     let next = done.iter().position(|is_done| !is_done);
     let mut step = next_step(next.map(|next| Experiment::ALL[next]), session);
@@ -66,17 +60,14 @@ pub fn experiment_view(session: &PageSession) -> Option<ExperimentView> {
     // So this takes the latest result, but the result of `Write` only if there is no other.
     let latest = news.max_by_key(|(experiment, _)| *experiment != Experiment::Write);
     let success = latest.map(|(experiment, _)| success(*experiment));
-    let is_untouched = acted_at.is_none();
-    // The first entry is the first leader's no-op.
-    let are_logs_empty =
-        is_untouched && world.machines().iter().all(|machine| machine.disk().log().last().index.0 <= 1);
-    Some(ExperimentView { done, next, success, step, is_untouched, are_logs_empty })
+    Some(ExperimentView { done, next, success, step })
 }
 
-/// Whether the card could only ask the visitor to heal the links that they have cut themselves.
-pub fn is_in_the_way(session: &PageSession) -> bool {
-    has_broken_link(session.world())
-        && experiment_view(session).is_some_and(|card| card.step.sentence == heal_first().sentence)
+/// Whether this is Play's first screen, on which the visitor has done nothing yet.
+pub fn is_untouched(session: &PageSession) -> bool {
+    session.screen().has(Feature::Introduction)
+        && has_experiments(session)
+        && session.run().last_action_at().is_none()
 }
 
 /// Whether the card asks what will become of a write, which the visitor has yet to send.

@@ -1,11 +1,13 @@
 //! Fits the logs into their width. The widths here estimate those of `style/logs.css`, in units of the font size.
 
+use std::ops::Range;
+
 use super::columns::{Column, total_em};
 use super::picture::RECENT_INDEXES;
 use super::side_column::total_width_em;
 use super::stretches::Stretch;
 use super::view::LogView;
-use crate::graphics::entry::{EntryView, two_lines};
+use crate::graphics::entry::{EntryView, key_and_value};
 use crate::graphics::sizes::{LABEL_EM_MAX, LINE_EM_MAX, SELECTED_LABEL_EM_MAX, VOTE_FONT_EM};
 use crate::graphics::text_width::{regular_width, text_width};
 
@@ -32,7 +34,7 @@ const FRAME_EM: f64 = 0.9;
 const VALUE_WIDTH_FACTOR: f64 = 1.11;
 /// In Learn and in lectures, the font of folded logs grows with the width, within limits.
 const FOLDED_WIDTH_EM: f64 = 42.0;
-pub(super) const FOLDED_PX_MIN: f64 = 12.0;
+const FOLDED_PX_MIN: f64 = 12.0;
 const FOLDED_PX_MAX: f64 = 17.0;
 /// The smallest fonts for labels and for terms, and for the labels of long logs.
 const LABEL_PX_MIN: f64 = 11.5;
@@ -40,6 +42,34 @@ const TERM_PX_MIN: f64 = 11.0;
 const LONG_LOG_PX_MIN: f64 = 13.0;
 /// Maximum length of logs that keep a small font rather than lose their labels.
 const SHORT_LOG: usize = 6;
+
+/// The font of the term and the key in folded logs.
+const KEY_FONT_EM: f64 = 0.92;
+/// Two lines need a row of this height.
+const TWO_LINES_EM: f64 = 2.2;
+/// An empty slot is as wide as a usual entry of one line, or of two.
+const ONE_LINE_SLOT_EM: f64 = 7.7;
+const TWO_LINE_SLOT_EM: f64 = 4.9;
+
+/// The measured size of a row in a free run, in CSS pixels.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct RowSize {
+    pub font_px: f64,
+    pub height_px: f64,
+}
+
+impl RowSize {
+    /// The size until the first measurement.
+    pub const ASSUMED: RowSize = RowSize { font_px: 12.0, height_px: 30.0 };
+
+    pub fn has_one_line(self) -> bool {
+        self.height_px < TWO_LINES_EM * self.font_px
+    }
+
+    fn slot_em(self) -> f64 {
+        if self.has_one_line() { ONE_LINE_SLOT_EM } else { TWO_LINE_SLOT_EM }
+    }
+}
 
 /// How the logs are drawn.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -52,11 +82,13 @@ pub struct Fit {
     pub scrolls: bool,
     /// Whether they are too long to be drawn whole.
     pub(super) needs_folds: bool,
-    /// Whether the columns have their estimated widths, entries have two lines, and there may be folds.
+    /// Whether the columns have their estimated widths, values are set off from their keys, and there may be folds.
     pub is_folded: bool,
     /// The widths of the two columns before the entries: the names, and the snapshots.
     leading_em: [f64; 2],
     pub columns: Vec<Column>,
+    /// The empty columns that fill the width of a free run.
+    pub slots: Vec<Column>,
 }
 
 /// The values of `grid-column` and `margin-inline` for a mark along a log.
@@ -72,7 +104,7 @@ impl Fit {
     /// Returns the widths of all columns of the grid, as CSS.
     pub fn widths(&self) -> Vec<String> {
         let leading = self.leading_em.map(|width_em| Column { width_em, ..Column::default() });
-        leading.iter().chain(&self.columns).map(|column| self.track(column)).collect()
+        leading.iter().chain(&self.columns).chain(&self.slots).map(|column| self.track(column)).collect()
     }
 
     /// A reader may have chosen a wider font or spacing. A folded column then grows, rather than cut its words.
@@ -101,6 +133,11 @@ impl Fit {
     /// Returns the line of the grid at the right of the column with this index.
     pub fn line_after(&self, index: u64) -> u64 {
         Fit::SNAPSHOT_LINE + 1 + self.columns.partition_point(|column| column.first <= index) as u64
+    }
+
+    /// Returns the lines of the grid at which a log with this last index has an empty slot.
+    pub fn empty_lines(&self, last: u64) -> Range<u64> {
+        self.line_after(last)..self.line_after(u64::MAX) + self.slots.len() as u64
     }
 
     /// Returns the place of a mark at these indexes. Of a fold, it covers only their share.
@@ -157,7 +194,16 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     // Side columns have their own padding, so the logs can do without the room after them.
     let just_fits = votes > 0.0 && font_px <= largest_font_px(width_px, with_labels - NO_MARK_EM, votes);
     let needs_folds = scrolls && !just_fits && !is_squeezed && view.last >= view.first;
-    Fit { font_px, is_narrow, scrolls, needs_folds, is_folded: false, leading_em: [names, snapshot], columns }
+    Fit {
+        font_px,
+        is_narrow,
+        scrolls,
+        needs_folds,
+        is_folded: false,
+        leading_em: [names, snapshot],
+        columns,
+        slots: Vec::new(),
+    }
 }
 
 /// How folded logs divide their width.
@@ -170,15 +216,15 @@ pub(super) struct FoldedRoom {
 
 impl FoldedRoom {
     pub(super) fn new(view: &LogView, stretches: &[Stretch], width_px: f64) -> FoldedRoom {
-        let font_px =
-            view.scale_px.unwrap_or((width_px / FOLDED_WIDTH_EM).clamp(FOLDED_PX_MIN, FOLDED_PX_MAX).floor());
+        let by_width = (width_px / FOLDED_WIDTH_EM).clamp(FOLDED_PX_MIN, FOLDED_PX_MAX).floor();
+        let font_px = view.row_size.map_or(by_width, |size| size.font_px);
         let mut snapshot: f64 = 0.0;
         for row in view.rows.iter().filter(|row| row.snapshot > 0) {
             let words = row.snapshot_words();
-            let (upper, lower) = two_lines(&words);
+            let (upper, lower) = key_and_value(&words);
             let covered = stretches.iter().filter(|stretch| stretch.last <= row.snapshot);
             let covered_em: f64 = covered.map(|stretch| Column::of_stretch(stretch).width_em).sum();
-            let needed = FRAME_EM + text_width(upper).max(text_width(lower));
+            let needed = FRAME_EM + text_width(upper.trim_end()).max(text_width(lower));
             snapshot = snapshot.max(needed - covered_em);
         }
         let names = names_width(view);
@@ -187,29 +233,64 @@ impl FoldedRoom {
         FoldedRoom { font_px, leading_em: [names, snapshot], columns_em }
     }
 
-    pub(super) fn fit(self, columns: Vec<Column>) -> Fit {
+    pub(super) fn fit(self, view: &LogView, columns: Vec<Column>) -> Fit {
         let FoldedRoom { font_px, leading_em, columns_em } = self;
         let scrolls = total_em(&columns) > columns_em;
-        Fit { font_px, is_narrow: false, scrolls, needs_folds: true, is_folded: true, leading_em, columns }
+        let slots = slots(view, columns_em - total_em(&columns));
+        Fit {
+            font_px,
+            is_narrow: false,
+            scrolls,
+            needs_folds: true,
+            is_folded: true,
+            leading_em,
+            columns,
+            slots,
+        }
     }
 }
 
+/// Fills the room after the logs of a free run. The last slot takes what is left.
+fn slots(view: &LogView, mut room_em: f64) -> Vec<Column> {
+    let Some(size) = view.row_size else { return Vec::new() };
+    let mut slots = Vec::new();
+    while room_em >= TERM_EM {
+        let width_em = if room_em < size.slot_em() + TERM_EM { room_em } else { size.slot_em() };
+        slots.push(Column::single(view.built.1 + 1 + slots.len() as u64, width_em));
+        room_em -= width_em;
+    }
+    slots
+}
+
 /// Returns the width of an index in folded logs, or `None` if only snapshots cover it.
-pub(super) fn two_line_width(view: &LogView, index: u64) -> Option<f64> {
-    let own = view.rows.iter().filter_map(|row| row.picture_at(index)).map(|entry| {
-        let (upper, lower) = if entry.is_noop { ("", "") } else { two_lines(&entry.label) };
-        let crown = if entry.is_noop { CROWN_EM } else { 0.0 };
-        (term_width(&entry) + crown + regular_width(upper)).max(value_width(lower))
-    });
-    let below =
-        compared_at(view, index).map(|entry| 2.0 * SIGN_EM + term_width(entry) + regular_width(&entry.label));
+pub(super) fn folded_width(view: &LogView, index: u64) -> Option<f64> {
+    let removed = view.removal.as_ref().and_then(|line| line.entry_at(index)).cloned();
+    let entries = view.rows.iter().filter_map(|row| row.picture_at(index)).chain(removed);
+    let own = entries.map(|entry| words_width(&entry, view.row_size));
+    let below = compared_at(view, index)
+        .map(|entry| (2.0 * SIGN_EM + term_width(entry) + regular_width(&entry.label)).min(LINE_EM_MAX));
     let empty = (index > view.last).then_some(TERM_EM);
     let widest = own.chain(below).chain(empty).reduce(f64::max)?;
-    Some(FRAME_EM + widest.min(LINE_EM_MAX))
+    Some(FRAME_EM + widest)
+}
+
+fn words_width(entry: &EntryView, size: Option<RowSize>) -> f64 {
+    if entry.is_noop || entry.label.is_empty() {
+        return term_width(entry) + CROWN_EM;
+    }
+    let (key, value) = key_and_value(&entry.label);
+    let key_em = (KEY_FONT_EM * (term_width(entry) + regular_width(key.trim_end()))).min(LINE_EM_MAX);
+    let value_em = value_width(value).min(LINE_EM_MAX);
+    match size {
+        Some(size) if size.has_one_line() => key_em + value_em,
+        // A usual entry fills its slot, so the slots after it stay in place.
+        Some(size) => key_em.max(value_em).max(size.slot_em() - FRAME_EM),
+        None => key_em.max(value_em),
+    }
 }
 
 fn value_width(line: &str) -> f64 {
-    VALUE_WIDTH_FACTOR * text_width(line.trim_start())
+    VALUE_WIDTH_FACTOR * text_width(line)
 }
 
 fn term_width(entry: &EntryView) -> f64 {

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use super::cell::cell_views;
 use super::columns::Column;
+use super::fit::RowSize;
 use super::focus::{Focus, next_entry};
 use super::fold::{FoldView, fold_view};
 use super::picture::{PictureOptions, RECENT_INDEXES, log_picture};
@@ -31,7 +32,14 @@ fn focused(session: &PageSession, width_px: f64, focus: Focus) -> LogView {
     log_picture(
         session,
         &stretches(session),
-        &PictureOptions { width_px, height_px: 0.0, parts, is_about_terms: false, focus, folded_since: None },
+        &PictureOptions {
+            width_px,
+            row_size: RowSize::ASSUMED,
+            parts,
+            is_about_terms: false,
+            focus,
+            folded_since: None,
+        },
     )
 }
 
@@ -275,16 +283,19 @@ fn removed_entries_are_spelled_out_for_a_while_and_their_columns_stay() {
     };
     assert_eq!(up_to_conflict(&removal), up_to_conflict(&before));
     let line = removal.removal.expect("it was found by that");
-    assert_eq!((&*line.who, &*line.what), ("node-0", "removed at 6–7"));
-    assert_eq!(line.entries.iter().filter(|entry| entry.label.contains(" = ")).count(), 2);
+    assert_eq!(line.words, "removed by node-0");
+    assert!(
+        [6, 7].into_iter().all(|index| line.entry_at(index).is_some_and(|entry| entry.label.contains(" = ")))
+    );
     session.update(PlaybackMsg::RunTo { at_us: session.run().now().0 + 600_000 });
     assert_eq!(picture(&session, LAPTOP_PX).removal, None);
 }
 
 #[test]
-fn a_removed_entry_without_room_counts_as_one_more() {
+fn removed_entries_without_room_are_counted_under_their_indexes() {
     let line = picture(&two_leaders_until(2_200, 0), TINY_PX).removal.expect("node-0 has removed two");
-    assert_eq!(&*line.entries[1].label, "+1");
+    assert_eq!(&*line.entries[0].entry.label, "×2");
+    assert_eq!(line.entries[0].indexes, 6..=7);
 }
 
 #[test]
@@ -295,7 +306,7 @@ fn figures_and_counterexamples_stay_folded_until_the_user_goes_back() {
         for width_px in (300..600).step_by(20) {
             let options = PictureOptions {
                 width_px: f64::from(width_px),
-                height_px: 0.0,
+                row_size: RowSize::ASSUMED,
                 parts: Parts::of(&[Part::Logs, Part::Terms]),
                 is_about_terms: are_logs_given(&session),
                 focus: Focus::default(),

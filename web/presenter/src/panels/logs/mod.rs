@@ -19,7 +19,6 @@ pub mod picture;
 mod reason;
 pub mod removal_line;
 pub mod role;
-mod scale;
 pub mod side_column;
 pub mod stretches;
 pub mod subject;

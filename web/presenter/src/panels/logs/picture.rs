@@ -9,12 +9,11 @@ use mini_raft_course::reason::Reason;
 use mini_raft_sim::servers::log_of;
 
 use super::columns::{Priorities, choose_columns, narrow, total_em};
-use super::fit::{FoldedRoom, fit, two_line_width};
+use super::fit::{FoldedRoom, RowSize, fit, folded_width};
 use super::focus::Focus;
 use super::message_marks::MessageMarks;
 use super::notes::LogNote;
 use super::removal_line::removal_line;
-use super::scale::scale_px;
 use super::stretches::Stretch;
 use super::view::{LogView, labelled_log_view};
 use crate::analysis::data::{has_only_term, op_of};
@@ -39,8 +38,7 @@ type Label = fn(&Payload) -> String;
 pub struct PictureOptions {
     /// 0 while the logs are hidden.
     pub width_px: f64,
-    /// The height of the page, less a stage above the logs.
-    pub height_px: f64,
+    pub row_size: RowSize,
     pub parts: Parts,
     /// Whether the terms matter more than the labels, as in Figure 7.
     pub is_about_terms: bool,
@@ -81,9 +79,9 @@ pub fn log_picture(session: &PageSession, stretches: &[Stretch], options: &Pictu
     let is_hidden = options.width_px == 0.0 || !options.parts.has(Part::Logs);
     let is_whole = view.built.0 == view.first && !view.fit.needs_folds && options.focus.held.is_empty();
     view.folded_since = folded_since(&view, session, options);
-    // In a free run, entries always have two lines. They would otherwise switch whenever the votes come and go.
-    let has_two_lines = view.scale_px.is_some() || view.folded_since.is_some();
-    if !is_hidden && (!is_whole || has_two_lines) {
+    // A free run always has this picture. It would otherwise switch whenever the votes come and go.
+    let stays_folded = view.row_size.is_some() || view.folded_since.is_some();
+    if !is_hidden && (!is_whole || stays_folded) {
         fold(&mut view, session, stretches, options, labels[labels.len() - 1]);
     } else if session.screen().has(Feature::ConflictSigns) {
         for column in &mut view.fit.columns {
@@ -97,7 +95,7 @@ pub fn log_picture(session: &PageSession, stretches: &[Stretch], options: &Pictu
 
 /// Another run, another width or a jump to an earlier moment gives whole logs a new chance.
 fn folded_since(whole: &LogView, session: &PageSession, options: &PictureOptions) -> Option<FoldedSince> {
-    if whole.scale_px.is_some() || !session.screen().is_free_run() {
+    if whole.row_size.is_some() || !session.screen().is_free_run() {
         return None;
     }
     let now = FoldedSince { run: session.run().id(), width_px: options.width_px, at: session.run().now() };
@@ -112,12 +110,11 @@ fn folded_since(whole: &LogView, session: &PageSession, options: &PictureOptions
     (whole.fit.needs_folds && whole.selected.is_none()).then_some(now)
 }
 
-/// Chooses the size, and gathers what stands below the single logs in one line.
-fn scale(view: &mut LogView, session: &PageSession, options: &PictureOptions) {
-    let font_px = scale_px(session, options.width_px, options.height_px);
-    view.scale_px = Some(font_px);
-    view.removal = removal_line(session.analysis(), &view.notes, options.width_px / font_px);
-    view.built.1 = view.last;
+/// Gathers what stands below the single logs in one row.
+fn gather_removals(view: &mut LogView, session: &PageSession) {
+    view.removal =
+        removal_line(session.analysis(), &view.notes).filter(|line| *line.indexes.end() >= view.first);
+    view.built.1 = view.last.max(view.removal.as_ref().map_or(0, |line| *line.indexes.end()));
     for note in &mut view.notes {
         note.below.clear();
     }
@@ -160,8 +157,9 @@ fn whole_picture(session: &PageSession, options: &PictureOptions, label: Label) 
         add_cells(&mut view, session, index, label);
         show_condition(&mut view, session, node, index);
     }
-    if session.screen().has(Feature::ScaledLogs) {
-        scale(&mut view, session, options);
+    if session.screen().has(Feature::Slots) {
+        view.row_size = Some(options.row_size);
+        gather_removals(&mut view, session);
     }
     view.fit = fit(&view, options.width_px, options.is_about_terms && options.parts.has(Part::Terms));
     view
@@ -202,7 +200,7 @@ fn fold(
     let selected = view.selected;
     let mut entry_em = |index| {
         add_cells(view, session, index, label);
-        two_line_width(view, index)
+        folded_width(view, index)
     };
     let mut columns = choose_columns(&stretches, &priorities, room.columns_em, &mut entry_em);
     // Selecting an entry that is already in sight must not move the others.
@@ -221,7 +219,10 @@ fn fold(
         add_cells(view, session, column.first, label);
         add_cells(view, session, column.last, label);
     }
-    view.fit = room.fit(columns);
+    view.fit = room.fit(view, columns);
+    if let Some(line) = &mut view.removal {
+        line.fold(&view.fit);
+    }
     view.notes.iter_mut().for_each(|note| note.fold(&view.fit));
 }
 

@@ -9,7 +9,7 @@ use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Part;
 use mini_raft_sim::servers::log_of;
 
-use super::fit::Fit;
+use super::fit::{Fit, RowSize};
 use super::message_marks::MessageMarks;
 use super::notes::{LogNote, log_notes, mark_skipped, note, remark};
 use super::picture::FoldedSince;
@@ -35,8 +35,8 @@ pub struct LogView {
     pub fit: Fit,
     /// Set if the next pictures of this run must be folded too.
     pub folded_since: Option<FoldedSince>,
-    /// In a free run, the font size of the logs and the data.
-    pub scale_px: Option<f64>,
+    /// In a free run, the style sheet decides the size.
+    pub row_size: Option<RowSize>,
     /// What its line below the logs shows.
     pub removal: Option<RemovalLine>,
     /// The first and the last of the recent indexes, of which the rows have every entry.

@@ -49,7 +49,8 @@ impl Cards {
         } else if session.screen().has(Feature::Experiments)
             && let Some(experiment) = experiment_view(session)
         {
-            cards.can_wait = experiment.step.button.is_none() && experiment.success.is_none();
+            cards.can_wait = (experiment.step.button.is_none() || experiment.step.is_quiet)
+                && experiment.success.is_none();
             cards.lines.extend(experiment.success.map(str::to_owned));
             cards.lines.push(experiment.step.sentence.to_owned());
             // The button comes and goes, so it does not have the focus.

@@ -124,3 +124,10 @@ fn the_voters_show_that_the_voting_rule_is_off() {
     assert_eq!(vote.text(), "longer: yes, rule off");
     assert!(matches!(vote.look, CellLook::Vote { is_earned: false, .. }));
 }
+
+#[test]
+fn the_note_names_two_leaders_of_one_term_once() {
+    let reports = note(&scene(&opened("#faq=vote-on-disk&t=80000")), 100.0);
+    let sentences: Vec<String> = reports.into_iter().flat_map(|report| report.sentences).collect();
+    assert_eq!(sentences, ["node-0 leads term 1, and so does node-1."]);
+}

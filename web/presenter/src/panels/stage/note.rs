@@ -113,6 +113,7 @@ pub fn reports(scene: &Scene) -> Vec<Report> {
         all.push(Report { rank: Rank::Aside, sentences: lease.sentences.clone() });
     }
     all.sort_by_key(|report| std::cmp::Reverse(report.rank));
+    all.dedup();
     all
 }
 

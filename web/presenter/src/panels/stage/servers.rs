@@ -352,6 +352,8 @@ fn unknown_commit(moment: &Moment, node: &Node<Switchable>) -> Option<EntryId> {
 fn violation_sentence(moment: &Moment, server: NodeId, violation: PartInViolation) -> String {
     match violation {
         PartInViolation::SharesTerm { term, rival } => {
+            // Both leaders get the same sentence, which the note then says once.
+            let [server, rival] = if server < rival { [server, rival] } else { [rival, server] };
             tr!("{server} leads term {term}, and so does {rival}.")
         }
         PartInViolation::Lacks(id) => tr!("{server} leads without {entry}.", entry = entry_name(moment, id)),

@@ -11,10 +11,15 @@ use crate::analysis::data::{LOOK_BACK, has_only_term, op_of, stored_keys};
 use crate::panels::stage::scene::key_on_stage;
 use crate::session::{Feature, PageSession};
 
-/// Whether the page shows the table without a click: in Play and the laboratory, once the run has a second key.
+/// Whether the page shows the table without a click: always in a free run, and from the second key on in a figure,
+/// a lecture or a counterexample.
 pub fn has_table(session: &PageSession) -> bool {
-    if !session.screen().has(Feature::AllKeys) {
+    let screen = session.screen();
+    if !screen.has(Feature::AllKeys) || !screen.has(Feature::Column) {
         return false;
+    }
+    if screen.has(Feature::Slots) {
+        return true;
     }
     let world = session.world();
     // The past keeps the table in place when a key is deleted, or all servers are down.

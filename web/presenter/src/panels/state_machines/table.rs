@@ -24,6 +24,8 @@ const GAP: f64 = 0.6;
 const KEY_WIDTH_MIN: f64 = 5.4;
 /// A longer value gets only the room that the other keys leave.
 const KEY_WIDTH_MAX: f64 = 9.5;
+/// So many columns share the width from the start, so that a new key moves no other.
+const SLOTS_MAX: usize = 4;
 /// No column has room for more characters.
 const CHARACTERS_MAX: usize = 60;
 /// The share of its width that a value needs beside a mark, where it is not bold.
@@ -40,7 +42,7 @@ pub enum Room {
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DataTable {
-    /// The keys, in alphabetical order, so that a write does not swap the columns.
+    /// The keys. Each keeps its column while it is shown.
     pub keys: Vec<Arc<str>>,
     /// Whether other keys did not fit.
     pub has_more_keys: bool,
@@ -53,7 +55,7 @@ pub struct DataTable {
 /// The data of one server.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DataRow {
-    /// How far it has applied: "20", or "13 of 20" if more is committed.
+    /// How far it has applied: "20", or "13 of 20" if more is committed. Empty while it has no data.
     pub applied: String,
     /// Why it has no data. This takes the place of `applied` and `cells`.
     pub note: Option<&'static str>,
@@ -93,37 +95,70 @@ pub fn applied_heading() -> &'static str {
     t!("heading above log indexes" => "applied")
 }
 
-/// Returns the table for the present moment.
-pub fn data_table(session: &PageSession, room: Room) -> DataTable {
+/// Returns the table for the present moment. `shown` has the keys of the previous table.
+pub fn data_table(session: &PageSession, room: Room, shown: &[Arc<str>]) -> DataTable {
     let analysis = session.analysis();
     let world = session.world();
     let name_width = name_width(session);
     let applied_width = applied_width(world);
-    let (mut keys, has_more_keys) = match room {
+    let (keys, has_more_keys) = match room {
         Room::Width(width) => fitting_keys(session, width - name_width - applied_width),
         Room::Unlimited => (ranked_keys(session, KEYS_MAX), false),
     };
-    keys.sort_by_cached_key(Arc::clone);
-
-    let mut columns = format!("minmax({name_width:.2}em, 0.6fr) minmax({applied_width:.2}em, 0.7fr)");
-    for key in &keys {
-        let whole = key_width(world, key);
-        let least = if room == Room::Unlimited { whole } else { whole.min(KEY_WIDTH_MAX) };
-        columns += &format!(" minmax({least:.2}em, {:.2}fr)", whole / least);
+    let keys = in_their_columns(keys, shown);
+    let mut widths: Vec<f64> = keys.iter().map(|key| key_width(world, key)).collect();
+    if let Room::Width(width) = room {
+        share_width(&mut widths, width - name_width - applied_width);
+    }
+    let mut columns = format!("{name_width:.2}em {applied_width:.2}em");
+    for width in widths {
+        columns += &format!(" minmax({width:.2}em, 1fr)");
     }
     let servers = world.machines().iter().zip(analysis.just_applied());
     let rows = servers.map(|(machine, applied)| row(analysis, machine, &applied, &keys)).collect();
     DataTable { keys, has_more_keys, columns, rows }
 }
 
+/// Leaves the shown keys where they are. New ones take the columns that have become free, and then further ones.
+fn in_their_columns(mut keys: Vec<Arc<str>>, shown: &[Arc<str>]) -> Vec<Arc<str>> {
+    keys.sort_by_cached_key(Arc::clone);
+    let mut new_keys = keys.iter().filter(|key| !shown.contains(key));
+    let mut columns = Vec::new();
+    for old in shown {
+        let key = if keys.contains(old) { Some(old) } else { new_keys.next() };
+        columns.extend(key.cloned());
+    }
+    columns.extend(new_keys.cloned());
+    columns
+}
+
+/// Limits long values to the room that the other keys leave, and adds the empty columns.
+fn share_width(widths: &mut Vec<f64>, room: f64) {
+    let needed: f64 = widths.iter().map(|width| width.min(KEY_WIDTH_MAX)).sum();
+    let mut spare = (room - needed).max(0.0);
+    for width in widths.iter_mut().filter(|width| **width > KEY_WIDTH_MAX) {
+        *width = width.min(KEY_WIDTH_MAX + spare);
+        spare -= *width - KEY_WIDTH_MAX;
+    }
+    widths.resize(slot_count(room), 0.0);
+}
+
+fn slot_count(width: f64) -> usize {
+    ((width / KEY_WIDTH_MIN) as usize).clamp(1, SLOTS_MAX)
+}
+
+fn has_data(machine: &Machine) -> bool {
+    machine.kv().is_some_and(|kv| !kv.is_empty())
+}
+
 /// Returns the most important keys that fit this width, and whether there are others.
 fn fitting_keys(session: &PageSession, width: f64) -> (Vec<Arc<str>>, bool) {
-    let count_max = ((width / KEY_WIDTH_MIN) as usize).clamp(1, KEYS_MAX);
+    let count_max = slot_count(width);
     let mut keys = Vec::new();
     let mut used = 0.0;
     for key in ranked_keys(session, count_max + 1) {
         used += key_width(session.world(), &key).min(KEY_WIDTH_MAX);
-        if used > width && !keys.is_empty() {
+        if keys.len() == count_max || (used > width && !keys.is_empty()) {
             return (keys, true);
         }
         keys.push(key);
@@ -137,12 +172,18 @@ fn row(analysis: Analysis, machine: &Machine, just_applied: &JustApplied, keys: 
         return DataRow { note: Some(note), ..DataRow::default() };
     };
     let applied = node.last_applied();
-    if applied == Index::ZERO {
+    if applied == Index::ZERO && analysis.world.machines().iter().any(has_data) {
         return DataRow { note: Some(t!("nothing applied yet")), ..DataRow::default() };
     }
     let committed = analysis.world.committed().index;
     DataRow {
-        applied: if applied < committed { progress(applied, committed) } else { short_index(applied.0) },
+        applied: if !has_data(machine) {
+            String::new()
+        } else if applied < committed {
+            progress(applied, committed)
+        } else {
+            short_index(applied.0)
+        },
         note: None,
         cells: keys.iter().map(|key| cell(analysis, machine, just_applied, key)).collect(),
     }
@@ -168,9 +209,9 @@ fn name_width(session: &PageSession) -> f64 {
     widths.fold(text_width(t!("Data")), f64::max).min(KEY_WIDTH_MAX) + GAP
 }
 
-/// Leaves room for a server that is behind, so that the columns stay in place when one is.
+/// Leaves room for a server that is behind, and for two digits, so that the columns stay in place.
 fn applied_width(world: &World) -> f64 {
-    let committed = world.committed().index;
+    let committed = world.committed().index.max(Index(10));
     text_width(&progress(committed, committed)).max(text_width(applied_heading())) + GAP
 }
 

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::Op;
 use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::rng::Rng;
 use mini_raft_core::scenario::Scenario;
@@ -12,7 +11,7 @@ use super::keys::has_table;
 use super::light::lit_entries;
 use super::table::{DataRow, Room, data_table};
 use crate::analysis::data::{Agreement, op_of};
-use crate::msg::{ClusterMsg, PlaybackMsg};
+use crate::msg::PlaybackMsg;
 use crate::panels::stage::scene::key_on_stage;
 use crate::session::PageSession;
 use crate::test_support::opened;
@@ -32,7 +31,7 @@ fn what_the_table_shows_is_true() {
         for _ in 0..SCRIPT_FRAMES {
             run.frame();
             data.catch_up(&run.witness);
-            let table = data_table(&run.session, Room::Width(20.0 + seed as f64));
+            let table = data_table(&run.session, Room::Width(20.0 + seed as f64), &[]);
             for (id, row) in run.witness.ids().zip(&table.rows) {
                 judge_row(&run, &data, id, row, &table.keys, &mut verdicts);
             }
@@ -71,13 +70,16 @@ fn judge_row(
     verdicts: &mut Verdicts,
 ) {
     let applied = data.applied(id);
-    verdicts.judge(run, "Note", &row.note, row.note.is_some() == (applied == Index::ZERO));
+    let has_data = |id| (0..6).any(|key| data.value_at(data.applied(id), &format!("k{key}")).is_some());
+    let is_down = run.session.world().machine(id).is_some_and(|machine| machine.node().is_none());
+    let needs_note = applied == Index::ZERO && (is_down || run.witness.ids().any(has_data));
+    verdicts.judge(run, "Note", &row.note, row.note.is_some() == needs_note);
     if row.note.is_some() {
         return;
     }
     let committed = run.witness.committed.index;
     let rest = if applied < committed { format!(" of {}", committed.0) } else { String::new() };
-    assert_eq!(row.applied, format!("{}{rest}", applied.0));
+    assert_eq!(row.applied, if has_data(id) { format!("{}{rest}", applied.0) } else { String::new() });
     assert_eq!(row.cells.len(), keys.len());
 
     let lit = &lit_entries(&run.session)[id.0 as usize];
@@ -122,29 +124,25 @@ fn run_to(session: &mut PageSession, ms: u64) {
 }
 
 #[test]
-fn a_second_key_reaches_the_stage_and_opens_the_table_once_it_is_written() {
+fn a_second_key_reaches_the_stage_once_it_is_written() {
     let mut session = writing("city color", "");
     run_to(&mut session, 405);
     assert_eq!(key_on_stage(&session).as_deref(), Some("city"));
-    assert!(!has_table(&session));
     run_to(&mut session, 500);
     assert_eq!(key_on_stage(&session).as_deref(), Some("color"));
-    assert!(has_table(&session));
 }
 
 #[test]
-fn the_table_stays_when_no_server_has_a_trace_of_the_second_key() {
-    let mut session = writing("city color", "");
-    run_to(&mut session, 600);
-    session.update(ClusterMsg::Request { op: Op::Delete { key: "color".into() }, to: None, once: false });
-    run_to(&mut session, 900);
-    for node in 0..5 {
-        session.update(ClusterMsg::TakeSnapshot(node));
-    }
-    run_to(&mut session, 8_000);
+fn the_table_is_there_from_the_start_and_a_key_keeps_its_column() {
+    let mut session = writing("m z a b", "");
     assert!(has_table(&session));
-    run_to(&mut session, 405);
-    assert!(!has_table(&session));
+    let mut table = data_table(&session, PHONE, &[]);
+    assert!(table.rows.iter().all(|row| row.applied.is_empty() && row.note.is_none()));
+    for (ms, expected) in [(390, "m"), (590, "m z"), (790, "m z a"), (990, "b z a")] {
+        run_to(&mut session, ms);
+        table = data_table(&session, PHONE, &table.keys);
+        assert_eq!(table.keys.join(" "), expected);
+    }
 }
 
 #[test]
@@ -152,10 +150,10 @@ fn a_narrow_table_has_the_keys_written_last_also_after_a_snapshot() {
     for config in ["", PAPER] {
         let mut session = writing("a b c z y d x", config);
         run_to(&mut session, 1_600);
-        let table = data_table(&session, PHONE);
+        let table = data_table(&session, PHONE, &[]);
         assert_eq!(table.keys.join(" "), "d x y");
         assert!(table.has_more_keys);
-        assert_eq!(data_table(&session, Room::Unlimited).keys.len(), 7);
+        assert_eq!(data_table(&session, Room::Unlimited, &[]).keys.len(), 7);
     }
 }
 

@@ -85,6 +85,11 @@ impl Counterexamples {
         self.search.as_ref()
     }
 
+    /// The search, if the card has something to say about it.
+    pub(crate) fn shown_search(&self) -> Option<&Search> {
+        self.search().filter(|search| search.is_running || search.found_nothing || !search.error.is_empty())
+    }
+
     /// Whether the worker searches.
     pub fn is_searching(&self) -> bool {
         self.search.as_ref().is_some_and(|search| search.is_running)

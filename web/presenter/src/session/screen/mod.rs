@@ -10,7 +10,7 @@ mod tests;
 use mini_raft_course::parts::{Part, Parts};
 
 use super::PageSession;
-use crate::msg::{Embedding, PageView, Projector, Selection};
+use crate::msg::{Embedding, PageView, Projector, Regions, Selection};
 
 /// A run that begins with a longer log is a figure.
 const GIVEN_ENTRIES_MAX: usize = 6;
@@ -26,6 +26,9 @@ pub struct Screen {
     /// The panels, marks and actions that lessons introduce one by one. For the others, see [`Screen::has`].
     pub parts: Parts,
     pub narration: Narration,
+    pub leads: Leads,
+    /// `None` for the whole page.
+    pub(crate) regions: Option<Regions>,
     pub(crate) are_experiments_open: bool,
     /// Whether the run is like Figure 7, whose point is to see all logs whole, and the repair of each.
     pub(crate) is_figure: bool,
@@ -41,6 +44,19 @@ pub enum RunKind {
     /// Real nodes, live or from a file.
     Recording,
     MessageLog,
+}
+
+/// Who leads through the run, and so owns the main button of the bar.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Leads {
+    /// The bar has no main button.
+    Visitor,
+    Lesson,
+    /// The card with which Learn begins.
+    CourseStart,
+    Answer,
+    Counterexample,
+    Lecture,
 }
 
 /// The one part of the page that tells what happens.
@@ -73,25 +89,37 @@ impl Narration {
 pub enum Feature {
     ScenarioMenu,
     LanguageOffer,
-    /// The card with which Learn begins. Other views may have the card of a counterexample there.
-    CourseStart,
-    /// The headline, and the values that the form suggests.
+    /// The header with the views. A frame without it has a slim one.
+    TopBar,
+    /// Anything beside the stage.
+    Column,
+    /// The entries of the logs. Without them, the votes remain.
+    Logs,
+    /// The laboratory's tabs, or the diagram of a message log.
+    SidePanel,
+    /// The headline, and the place of *Try this*.
     Introduction,
-    /// The card *Try this*, if the run has experiments.
+    /// The form suggests the next value.
+    SuggestedValues,
+    /// *Try this* is open, if the run has experiments.
     Experiments,
-    /// Logs and data grow with the window, and what is removed stands in one line below the logs.
-    ScaledLogs,
+    /// An answer can be closed, or continued in Play.
+    AnswerExits,
+    /// Logs and data are there from the start, with empty slots, and removed entries share one row below the logs.
+    Slots,
     /// ≠ stands above a conflict even if the logs are not folded.
     ConflictSigns,
-    /// The actions on the whole cluster have a fixed row above the form.
-    ActionRow,
+    /// The line that says how to cut a link.
+    CutHint,
+    /// *What if* and *Break it*.
+    WhatIfTools,
     /// The description of the scenario.
     Description,
     /// The fields of the selected message, in place of the inspector.
     MessageDetails,
     /// Messages have the names of the paper, and mark their entries in the logs.
     MessageNames,
-    /// The writes to all keys light up, and a second key brings a table.
+    /// The writes to all keys light up, and the data may have a table.
     AllKeys,
     DataBelowLogs,
     /// The data stands above the laboratory's tabs, because the text around a frame may refer to it.
@@ -108,6 +136,8 @@ pub enum Feature {
     StartOver,
     Undo,
     TeachByHand,
+    TypeLogs,
+    /// What Raft is for, and the way into the course.
     LearnButton,
     FullPageLink,
 }
@@ -121,40 +151,65 @@ impl Screen {
         let is_embedded = self.embedding != Embedding::None;
         let is_by_hand = self.run == RunKind::ByHand;
         let is_log = self.run == RunKind::MessageLog;
+        let is_whole_page = self.regions.is_none();
+        let regions = self.regions.unwrap_or(Regions { logs: true, side: true, top: true });
         match feature {
+            Feature::TopBar => regions.top,
+            // A lesson always has its logs.
+            Feature::Column => regions.logs || regions.side || is_learn,
+            Feature::Logs => {
+                self.parts.has(Part::Logs)
+                    && if has_all_panels { regions.logs } else { self.has(Feature::Column) }
+            }
+            Feature::SidePanel => has_all_panels && (regions.side || is_learn),
+            Feature::Introduction => is_play && is_whole_page,
+            Feature::AnswerExits => is_whole_page,
             // A lecturer goes from one scenario to the next.
             Feature::ScenarioMenu => has_all_panels || (is_play && self.is_on_projector),
             Feature::LanguageOffer => !is_embedded,
-            Feature::Experiments => is_play && self.are_experiments_open,
-            Feature::ScaledLogs => !is_learn && !self.is_figure && self.narration == Narration::Caption,
+            Feature::Experiments => self.has(Feature::Introduction) && self.are_experiments_open,
+            Feature::Slots => {
+                let is_free = if is_learn {
+                    self.leads == Leads::CourseStart && !is_by_hand
+                } else {
+                    self.narration == Narration::Caption
+                };
+                is_free && !self.is_figure
+            }
             Feature::ConflictSigns => !is_learn && !is_log,
-            // A lecture needs that room for its moves.
-            Feature::ActionRow => !is_learn && !is_embedded && !is_log && !self.has(Feature::Moves),
-            Feature::CourseStart => is_learn,
-            Feature::Introduction
-            | Feature::MessageDetails
-            | Feature::SplitButton
-            | Feature::StartOver
-            | Feature::LearnButton => is_play,
+            Feature::CutHint => self.leads == Leads::Visitor && !is_embedded && !is_log,
+            Feature::WhatIfTools => {
+                self.parts.has(Part::WhatIf) && (is_whole_page || self.view != PageView::Laboratory)
+            }
+            Feature::SplitButton => !is_learn,
+            Feature::SuggestedValues => is_play,
+            Feature::MessageDetails => is_play && self.has(Feature::Column),
+            Feature::StartOver => is_play && !is_by_hand,
             Feature::Description => self.view == PageView::Laboratory,
             Feature::MessageNames => !is_learn || has_all_panels,
             // Lessons and answers choose their own pictures, and a message log proves no data.
             Feature::AllKeys => !is_learn && !is_log,
             Feature::DataBelowLogs => !is_log && !self.has(Feature::DataAboveTabs),
             Feature::DataAboveTabs => has_all_panels && is_embedded,
-            Feature::RequestForm => !is_log,
+            Feature::RequestForm => {
+                !is_log && self.has(if has_all_panels { Feature::SidePanel } else { Feature::Column })
+            }
             Feature::Findings => is_log,
             Feature::Moves => is_by_hand && !has_all_panels,
             Feature::LectureControls => is_by_hand && is_play,
             Feature::StepButtons => has_all_panels || self.is_on_projector,
             Feature::Undo => {
                 !is_log
-                    && (self.has(Feature::ActionRow)
+                    && ((!is_learn && !is_embedded)
                         || has_all_panels
                         || self.is_on_projector
                         || self.is_lecture())
             }
             Feature::TeachByHand => is_play && !is_by_hand && !is_embedded,
+            Feature::LearnButton => {
+                self.has(Feature::Introduction) && self.leads == Leads::Visitor && !self.is_on_projector
+            }
+            Feature::TypeLogs => is_by_hand && self.has(Feature::Introduction),
             Feature::FullPageLink => is_embedded,
         }
     }
@@ -190,6 +245,8 @@ impl PageSession {
             embedding: self.embedding,
             parts: parts::shown_parts(self, view, is_on_projector),
             narration: self.narration(view, run),
+            leads: self.leads(view, run),
+            regions: self.regions,
             is_figure: self
                 .world()
                 .setup()
@@ -213,6 +270,22 @@ impl PageSession {
             RunKind::RunningLecture
         } else {
             RunKind::Simulation
+        }
+    }
+
+    fn leads(&self, view: PageView, run: RunKind) -> Leads {
+        if self.course.open().is_some() {
+            Leads::Lesson
+        } else if self.faq_entry().is_some() {
+            Leads::Answer
+        } else if view == PageView::Learn {
+            Leads::CourseStart
+        } else if self.counterexample().is_some() || self.counterexamples.shown_search().is_some() {
+            Leads::Counterexample
+        } else if run == RunKind::ByHand && view == PageView::Play {
+            Leads::Lecture
+        } else {
+            Leads::Visitor
         }
     }
 

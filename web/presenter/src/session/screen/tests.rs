@@ -118,3 +118,21 @@ fn the_projector_returns_after_a_visit_to_the_laboratory() {
     session.update(Msg::SwitchView(PageView::Learn));
     assert!(session.screen().is_on_projector);
 }
+
+#[test]
+fn a_frame_has_only_the_regions_that_it_names() {
+    use Feature::{Experiments, Logs, RequestForm, SidePanel, TopBar};
+    for (view, names, expected) in [
+        (PageView::Play, vec![], vec![TopBar, Experiments, Logs, RequestForm]),
+        (PageView::Play, vec!["stage"], vec![]),
+        (PageView::Play, vec!["logs"], vec![Logs, RequestForm]),
+        (PageView::Laboratory, vec!["side"], vec![SidePanel, RequestForm]),
+        (PageView::Laboratory, vec!["top", "logs"], vec![TopBar, Logs]),
+    ] {
+        let mut session = PageSession::in_view(view, 1.0);
+        session.update(Msg::ShowRegions(Regions::named(&names)));
+        let mut shown = vec![TopBar, Experiments, Logs, SidePanel, RequestForm];
+        shown.retain(|feature| session.screen().has(*feature));
+        assert_eq!(shown, expected, "{names:?}");
+    }
+}

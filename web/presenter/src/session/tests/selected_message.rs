@@ -7,6 +7,7 @@ use mini_raft_course::parts::Parts;
 use super::*;
 use crate::msg::{MessageLogMsg, Selection};
 use crate::panels::inspector::view::{Forecast, inspector_view};
+use crate::panels::logs::fit::RowSize;
 use crate::panels::logs::focus::Focus;
 use crate::panels::logs::message_marks::MessageMarks;
 use crate::panels::logs::picture::{PictureOptions, log_picture};
@@ -43,7 +44,7 @@ fn select(session: &mut PageSession, start: &str) -> (u64, Message) {
 fn logs(session: &PageSession, width_px: f64) -> LogView {
     let options = PictureOptions {
         width_px,
-        height_px: 0.0,
+        row_size: RowSize::ASSUMED,
         parts: Parts::ALL,
         is_about_terms: false,
         focus: Focus::default(),

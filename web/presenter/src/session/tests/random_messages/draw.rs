@@ -89,6 +89,7 @@ impl Draw<'_> {
             1 * SetProjector(_) => SetProjector(self.pick(&[Projector::Off, Projector::Suspended])),
             1 * ToggleProjector => ToggleProjector,
             1 * SetEmbedding(_) => SetEmbedding(self.pick(&[Embedding::None, Embedding::Frame])),
+            1 * ShowRegions(_) => ShowRegions(self.pick(&[None, Regions::named(&["stage"]), Regions::named(&["logs"])])),
             1 * ShowExperiments(_) => ShowExperiments(self.rng.chance(0.5)),
             4 * ApplySettings(_) => ApplySettings(self.settings()),
             1 * Warn(_) => Warn(text::share::BOOKMARK_LOST),

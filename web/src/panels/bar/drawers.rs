@@ -1,0 +1,91 @@
+//! In a narrow window, the form waits behind *Request*, and the rare controls behind *More*.
+
+use leptos::prelude::*;
+use mini_raft_course::parts::Part;
+use mini_raft_presenter::session::Leads;
+use mini_raft_presenter::t;
+use web_sys::Event;
+
+use crate::browser;
+use crate::state::use_shared;
+use crate::ui::{Glyph, target_of, tool_face};
+
+/// Which drawers are open. Using a drawer never closes it, because a second tap would hit what lies below.
+#[derive(Clone, Copy, Default)]
+pub struct Drawers {
+    form: RwSignal<bool>,
+    controls: RwSignal<bool>,
+}
+
+impl Drawers {
+    /// Returns the value of `data-drawer`.
+    pub fn names(self) -> Option<&'static str> {
+        match (self.form.get(), self.controls.get()) {
+            (true, true) => Some("form controls"),
+            (true, false) => Some("form"),
+            (false, true) => Some("controls"),
+            (false, false) => None,
+        }
+    }
+
+    /// Closes *More* when the user turns to the rest of the page, or to the main button.
+    pub fn close_after_click(self, click: &Event) {
+        let is_in =
+            |selector| target_of(click).is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))));
+        if self.controls.get_untracked() && is_in(".top, .run, .primary") && !is_in(".requests") {
+            self.controls.set(false);
+        }
+    }
+
+    /// Closes *More*, or else the form, and gives the focus back to its button.
+    pub fn close(self) {
+        if self.controls.get_untracked() {
+            browser::focus(".opens-controls");
+            self.controls.set(false);
+        } else if self.form.get_untracked() {
+            browser::focus(".opens-form");
+            self.form.set(false);
+        }
+    }
+}
+
+/// The tools that open and close the two drawers. *Request* is highlighted while a lesson introduces a part of the form.
+#[component]
+pub(super) fn DrawerButtons(drawers: Drawers) -> impl IntoView {
+    let shared = use_shared();
+    let Drawers { form, controls } = drawers;
+    let toggle_form = move |_| {
+        form.set(!form.get_untracked());
+        // A field would bring up the phone's keyboard, which most requests do not need.
+        if form.get_untracked() {
+            browser::focus_once_drawn(".request [type=submit]");
+        }
+    };
+    let introduces_form = move || {
+        [Part::Requests, Part::Reads, Part::RequestOptions].into_iter().any(|part| shared.highlights(part))
+    };
+    view! {
+        <button
+            class="tool drawer-open opens-form"
+            class:highlighted=introduces_form
+            // A lesson has the form only where the student needs it.
+            class:rare=move || !shared.is_led_by(Leads::Visitor) && !shared.is_led_by(Leads::Lesson)
+            type="button"
+            hidden=move || !shared.has_form.get()
+            aria-expanded=move || form.get().to_string()
+            on:click=toggle_form
+        >
+            // Translators: a tool of the bar has room for eight Latin letters. This one opens the form.
+            {tool_face(Glyph::Request, t!("tool" => "Request"))}
+        </button>
+        <button
+            class="tool drawer-open opens-controls"
+            type="button"
+            aria-label=t!("More controls")
+            aria-expanded=move || controls.get().to_string()
+            on:click=move |_| controls.set(!controls.get_untracked())
+        >
+            {tool_face(Glyph::More, t!("tool" => "More"))}
+        </button>
+    }
+}

@@ -1,0 +1,43 @@
+//! The one bar of all views: the tools, then the time or the moves, then the main button.
+//!
+//! A tool that cannot act is disabled, so that no other one takes its place under the pointer. In a narrow window,
+//! the controls with the class `rare` wait behind *More*.
+
+mod drawers;
+
+use leptos::prelude::*;
+use mini_raft_presenter::session::{Feature, Leads};
+use mini_raft_presenter::t;
+
+use self::drawers::DrawerButtons;
+pub use self::drawers::Drawers;
+use super::by_hand::Moves;
+use super::counterexample::CounterexampleButton;
+use super::course::CourseStartButton;
+use super::faq::StoryButtons;
+use super::lesson::LessonButtons;
+use super::playback::{Playback, SpeedAndClock};
+use super::stage::ClusterActions;
+use super::timeline::Timeline;
+use crate::state::use_shared;
+use crate::ui::watch_size;
+
+/// Shows the bar, and reports its height.
+#[component]
+pub fn Bar(drawers: Drawers, height: RwSignal<f64>) -> impl IntoView {
+    let shared = use_shared();
+    let resized = move |_, pixels: f64| height.set(pixels);
+    view! {
+        <section class="foot" aria-label=t!("Controls") use:watch_size=resized>
+            <Playback/>
+            <ClusterActions/>
+            <DrawerButtons drawers/>
+            <SpeedAndClock/>
+            <Show when=move || shared.has(Feature::Moves) fallback=Timeline><Moves/></Show>
+            <Show when=move || shared.is_led_by(Leads::Lesson)><LessonButtons/></Show>
+            <Show when=move || shared.is_led_by(Leads::CourseStart)><CourseStartButton/></Show>
+            <Show when=move || shared.is_led_by(Leads::Answer)><StoryButtons/></Show>
+            <Show when=move || shared.is_led_by(Leads::Counterexample)><CounterexampleButton/></Show>
+        </section>
+    }
+}
