@@ -27,11 +27,7 @@ function holdTimers() {
 async function followCard(page, press) {
   const card = page.locator(".experiment");
   const step = card.locator(".experiment-step");
-  const isPhone = page.viewportSize().width < 400;
-  const drawer = page.getByRole("button", { name: "More controls" });
-  if (isPhone) await drawer.tap();
   await speed(page, 55);
-  if (isPhone) await drawer.tap();
   await installWalk(page);
   await page.evaluate(holdTimers);
   // The presenter's tests know each step and each result. Here, the card alone leads the way.

@@ -89,9 +89,18 @@ export function menu(page, name) {
   return page.getByRole("group", { name: new RegExp(`^What to do to ${name}`) });
 }
 
+/** Does something with a control that a narrow window has behind More. */
+export async function withAllControls(page, act) {
+  const more = page.locator(".opens-controls");
+  const mustOpen = (await more.isVisible()) && (await more.getAttribute("aria-expanded")) === "false";
+  if (mustOpen) await more.click();
+  await act();
+  if (mustOpen) await more.click();
+}
+
 /** Moves the speed slider. 0 is the slowest speed, 100 the fastest. */
 export async function speed(page, position) {
-  await page.getByRole("slider", { name: "Speed" }).fill(String(position));
+  await withAllControls(page, () => page.getByRole("slider", { name: "Speed" }).fill(String(position)));
 }
 
 /** Returns the simulated time, in microseconds. */

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { becomes, choose, frame, leader, openTools, passes, pause, play, speed, time, useTool } from "./page-actions.mjs";
+import { becomes, choose, frame, leader, openTools, passes, pause, play, speed, time, useTool, withAllControls } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -171,7 +171,7 @@ pageTest("The timeline is a slider for the keyboard, and the events panel steps 
 pageTest("On a phone, the timeline can be dragged, and its buttons are large enough", PHONE, async ({ page }) => {
   const name = await played(page);
   const end = await time(page);
-  await dragTo(page, end / 2);
+  await withAllControls(page, () => dragTo(page, end / 2));
   assert.ok((await time(page)) < end);
   for (const button of await (await openTools(page)).locator("section > button:visible").all()) {
     const { width, height } = await button.boundingBox();
