@@ -12,8 +12,8 @@ import { setTimeout as wait } from "node:timers/promises";
 
 import { TIMEOUT_MS } from "./wait.mjs";
 
-/** The size of the window. At this width, the legend is a popover. */
-const WIDTH = 1000;
+/** The size of the window. At this width, the bar shows all its tools, also beside a scroll bar. */
+const WIDTH = 1100;
 const HEIGHT = 900;
 
 const PREFERENCES = {
