@@ -195,16 +195,16 @@ impl Commits {
         // The leader may have started to use the next configuration in the same step in which it committed.
         let configurations = self.in_use.get(&leader).unwrap_or(&initial);
         if !configurations.iter().any(|configuration| configuration.decides(0, holds)) {
-            let configuration = &configurations[0];
-            let voters = configuration.all_voters().into_iter();
-            let (holders, others): (Vec<NodeId>, Vec<NodeId>) = voters.partition(|id| holds(*id));
+            // In a joint configuration, the report counts the set of voters that lacks its majority.
+            let voters = configurations[0].undecided(holds);
+            let holders: Vec<NodeId> = voters.iter().copied().filter(|id| holds(*id)).collect();
             report.broken(
                 Property::Durability,
                 format!(
                     "{leader} commits {entry}, which is on {} of {} disks; {} are a majority.",
                     holders.len(),
-                    holders.len() + others.len(),
-                    configuration.quorum()
+                    voters.len(),
+                    voters.len() / 2 + 1
                 ),
                 [entry.index],
                 std::iter::once(leader).chain(holders),

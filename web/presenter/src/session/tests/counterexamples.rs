@@ -132,3 +132,11 @@ fn the_explanation_returns_with_its_run() {
     session.update(LibraryMsg::ReturnToPrevious);
     assert!(session.counterexample().is_some());
 }
+
+#[test]
+fn a_violation_in_a_joint_configuration_counts_the_voters_that_lack_their_majority() {
+    let mut session = at_link("#break=joint-needs-both-majorities");
+    session.update(PlaybackMsg::SkipAhead);
+    let found = format!("{:?}", session.run().present().checks().violations());
+    assert!(found.contains("on 1 of 3 disks; 2 are a majority"), "{found}");
+}
