@@ -12,7 +12,7 @@ const MARKER: &str = "<!-- The style sheet comes here";
 /// The sheets that the panels' sheets build on, and those that override them. Between equally specific rules, the
 /// later one wins.
 const FIRST: [&str; 4] = ["tokens.css", "base.css", "layout.css", "parts.css"];
-const LAST: [&str; 3] = [ "embed.css", "projector.css", "handout.css"];
+const LAST: [&str; 3] = ["embed.css", "projector.css", "handout.css"];
 
 /// Writes the joined sheet into `folder`, and links it in the page there.
 pub(crate) fn add_style(root: &Path, folder: &Path) -> Result<()> {
