@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use web_sys::Element;
 
-use super::watch_size;
+use super::size::after_resize;
 use crate::browser;
 
 /// Scrolls just far enough to show this new element. On a phone, it would otherwise appear out of sight.
@@ -25,7 +25,7 @@ pub fn MoreBelow() -> impl IntoView {
     }
     if let Some(body) = document().body() {
         // What stands on the foot moves only after the foot has been measured.
-        watch_size(body.into(), move |_, _| request_animation_frame(measure));
+        after_resize(body.into(), measure);
     }
     view! {
         <div class="more-below" hidden=move || bottom.get().is_none() style:bottom=move || bottom.get().map(|bottom| format!("{bottom}px"))></div>
