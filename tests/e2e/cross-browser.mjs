@@ -14,12 +14,6 @@ import { TIMEOUT_MS } from "./wait.mjs";
 /** Keys in WebDriver. */
 const [END, ESCAPE, PAGE_DOWN] = ["\uE010", "\uE00C", "\uE00F"];
 
-/**
- * If a measured part changes a size in turn, the browser complains, and reports that size in the next frame. A layout
- * that never settles causes this in every frame.
- */
-const LATE_SIZES_MAX = 8;
-
 /** Tests the page in the browser that `start` starts. `missing` names a program that is not installed, or is false. */
 export function testIn(browser, missing, start) {
   const reason = missing && `${missing} is not installed: see scripts/setup.sh browser`;
@@ -37,9 +31,7 @@ export function testIn(browser, missing, start) {
       for (const [name, part] of Object.entries(parts)) {
         await context.test(name, async () => {
           await part(page, site);
-          const complaints = await page.run(() => window.complaints.splice(0));
-          assert.deepEqual(complaints.filter((complaint) => !complaint.startsWith("ResizeObserver loop")), []);
-          assert.ok(complaints.length <= LATE_SIZES_MAX, "the layout does not come to rest");
+          assert.deepEqual(await page.run(() => window.complaints.splice(0)), []);
         });
       }
     } finally {
