@@ -48,7 +48,7 @@ fn Step(view: Memo<StepsView>, step: StepLine) -> impl IntoView {
     let leave_out = move |_| {
         dispatcher.send(BranchMsg::LeaveOut(position));
         // The notice asks the user to press play.
-        browser::focus(".segments .primary");
+        browser::focus(".playback .play");
     };
     let is_past = move || (position < view.read().past).to_string();
     // The user can go only to moments that the run has already reached.
