@@ -311,7 +311,7 @@ pageTest("The projector enlarges what the hall reads, and keeps the present move
   await teacher.choose("S2", "Time out");
   await teacher.deliver("S2 → S3");
   const forHall = [".nodes .node-body", ".waiting text", ".caption p", ".checked h2"];
-  const forTeacher = [".requests select", ".moves > .primary"];
+  const forTeacher = [".requests select", ".foot .primary"];
   const hall = await heightsOf(page, forHall);
   const controls = await heightsOf(page, forTeacher);
   await page.keyboard.press("z");

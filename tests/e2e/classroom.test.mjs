@@ -134,11 +134,12 @@ pageTest("A second tap on Send sends again, and the form stays until it is close
 
 for (const options of [LAPTOP, PHONE]) {
   pageTest(`No state of a run moves a control of the bar at ${options.viewport.width} px`, { ...options, ...VISITOR, speed: 0 }, async ({ page, openPage }) => {
-    const places = () => page.locator(".foot :is(.tool, .primary):visible").evaluateAll((all) => all.map((it) => it.getBoundingClientRect().toJSON()));
+    // A lecture that runs has its time, with a few tools, in the room of its moves.
+    const places = () => page.locator(".foot :is(.tool, .primary):not(.lecture-time *):visible").evaluateAll((all) => all.map((it) => it.getBoundingClientRect().toJSON()));
     for (const [link, names] of [
       ["#s=default&t=320000&view=play", ["Play", "Split the network", "Pause", "Crash node-0", "Heal all", "Undo"]],
       ["#s=default&t=330000&view=laboratory", ["Split the network", "Undo", "Crash node-0"]],
-      ["#s=paper_figure8_d&view=play", ["Next", "Crash S2", "Undo"]],
+      ["#s=paper_figure8_d&view=play", ["Next", "Crash S2", "Undo", "Let it run", "Pause", "Teach by hand"]],
       ["#faq=split-brain", ["Back", "Crash node-0"]],
       ["#lesson=1.5", ["Hint", "Show me"]],
     ]) {

@@ -14,7 +14,7 @@ const pageName = (page) => page.locator(CURRENT_PAGE).getAttribute("aria-label")
 
 pageTest("The main button leads through a lesson, and the student solves its task", { fragment: "#lesson=1" }, async ({ page }) => {
   await says(page, "Lesson 1 · step 1 of");
-  assert.equal(await card(page).getByRole("button", { name: "Hint" }).count(), 0);
+  assert.ok(await card(page).getByRole("button", { name: "Hint" }).isDisabled());
   assert.deepEqual(await accessibilityFindings(page), []);
   await speed(page, 70);
   while ((await kind(page)) === "card") await proceed(page);

@@ -150,6 +150,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
         <div
             class="page"
             class:has-moves=move || shared.has(Feature::Moves)
+            class:is-lecture=move || shared.has(Feature::LectureTools)
             class:stage-only=move || !shared.has(Feature::Column)
             class:has-side=move || shared.has(Feature::SidePanel)
             class:has-many-servers=move || has_many_servers.get()

@@ -11,7 +11,7 @@ use mini_raft_presenter::t;
 
 use self::drawers::DrawerButtons;
 pub use self::drawers::Drawers;
-use super::by_hand::Moves;
+use super::by_hand::{LectureButtons, Moves};
 use super::counterexample::CounterexampleButton;
 use super::course::CourseStartButton;
 use super::faq::StoryButtons;
@@ -34,6 +34,7 @@ pub fn Bar(drawers: Drawers, height: RwSignal<f64>) -> impl IntoView {
             <DrawerButtons drawers/>
             <SpeedAndClock/>
             <Show when=move || shared.has(Feature::Moves) fallback=Timeline><Moves/></Show>
+            <Show when=move || shared.has(Feature::LectureTools)><LectureButtons/></Show>
             <Show when=move || shared.is_led_by(Leads::Lesson)><LessonButtons/></Show>
             <Show when=move || shared.is_led_by(Leads::CourseStart)><CourseStartButton/></Show>
             <Show when=move || shared.is_led_by(Leads::Answer)><StoryButtons/></Show>

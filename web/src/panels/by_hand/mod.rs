@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use mini_raft_course::moves::{Move, SmallMove};
 use mini_raft_presenter::msg::{ByHandMsg, Direction, Msg, PageView, PlaybackMsg};
 use mini_raft_presenter::panels::by_hand::view::{LogMark, Place};
-use mini_raft_presenter::session::Leads;
+use mini_raft_presenter::session::{Feature, Leads};
 use mini_raft_presenter::t;
 use mini_raft_presenter::text::checked::{Checklist, Line};
 
@@ -88,17 +88,16 @@ pub fn MoveNote() -> impl IntoView {
     }
 }
 
-/// Takes the place of *Play*. A lesson has its own button for that.
+/// The *Play* of a run by hand.
 #[component]
 pub fn LetItRun() -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let shared = use_shared();
     let let_it_run = move |_| {
         dispatcher.send(ByHandMsg::LetItRun);
         browser::reveal_stage();
     };
     view! {
-        <button class="tool play" type="button" hidden=move || shared.is_led_by(Leads::Lesson) on:click=let_it_run>
+        <button class="tool play" type="button" on:click=let_it_run>
             {tool_face(Glyph::Play, t!("Let it run"))}
         </button>
     }
@@ -108,8 +107,7 @@ pub fn LetItRun() -> impl IntoView {
 #[component]
 pub fn Moves() -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let shared = use_shared();
-    let view = shared.by_hand;
+    let view = use_shared().by_hand;
     let current = Memo::new(move |_| view.read().current);
     // The projector, a new button or another window resizes the list, and the present move must stay in sight.
     let size = RwSignal::new((0.0, 0.0));
@@ -143,6 +141,21 @@ pub fn Moves() -> impl IntoView {
             </li>
         }
     };
+    view! {
+        <div class="moves">
+            <ol aria-label=t!("Moves") use:watch_size=resized>
+                <For each=move || view.get().moves.into_iter().enumerate() key=Clone::clone children=item/>
+            </ol>
+        </div>
+    }
+}
+
+/// *Deliver all* and *Next*. While the lecture runs by itself, the main button takes it over again.
+#[component]
+pub fn LectureButtons() -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
+    let view = shared.by_hand;
     let next = move |_| {
         dispatcher.send(PlaybackMsg::StepKeyMoment(Direction::Next));
         browser::reveal_stage();
@@ -151,26 +164,26 @@ pub fn Moves() -> impl IntoView {
         dispatcher.send(ByHandMsg::Make(Move::Small(SmallMove::DeliverAll)));
         browser::reveal_stage();
     };
-    let is_at_end = move || current.get() + 1 >= view.read().moves.len();
+    let is_at_end = move || view.read().current + 1 >= view.read().moves.len();
     let leads = move || shared.is_led_by(Leads::Lecture);
+    let has_next = move || shared.has(Feature::Moves) || !leads();
     let next_name = t!("move" => "Next");
     view! {
-        <div class="moves">
-            <ol aria-label=t!("Moves") use:watch_size=resized>
-                <For each=move || view.get().moves.into_iter().enumerate() key=Clone::clone children=item/>
-            </ol>
+        <div class="lecture-buttons">
             <button class="tool rare" type="button" disabled=move || !view.read().can_deliver on:click=deliver_all>
                 {tool_face(Glyph::Deliver, t!("Deliver all"))}
             </button>
-            <button
-                class=move || if leads() { "primary" } else { "tool rare" }
-                type="button"
-                title=t!("Play the next move (Page Down)")
-                disabled=is_at_end
-                on:click=next
-            >
-                {move || if leads() { next_name.into_any() } else { tool_face(Glyph::StepForward, next_name) }}
-            </button>
+            <Show when=has_next fallback=|| view! { <ByHandButton class="primary"/> }>
+                <button
+                    class=move || if leads() { "primary" } else { "tool rare" }
+                    type="button"
+                    title=t!("Play the next move (Page Down)")
+                    disabled=is_at_end
+                    on:click=next
+                >
+                    {move || if leads() { next_name.into_any() } else { tool_face(Glyph::StepForward, next_name) }}
+                </button>
+            </Show>
         </div>
     }
 }

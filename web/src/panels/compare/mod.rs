@@ -11,7 +11,7 @@ use mini_raft_presenter::panels::playback::view::clock_view;
 use web_sys::MouseEvent;
 
 use crate::browser;
-use crate::panels::playback::Steps;
+use crate::panels::playback::{PlayButton, Steps};
 use crate::state::{Dialog, Refresh, effect, use_dialogs, use_dispatcher, use_run};
 use crate::ui::{Entry, InEnglish, Term, dialog_element, explained, is_on_backdrop, node_name, sentence};
 
@@ -49,6 +49,7 @@ fn TwoBranches() -> impl IntoView {
             stop();
         }
     };
+    let clock = use_run().view(Refresh::Event, clock_view);
     view! {
         <dialog
             class="help compare"
@@ -62,7 +63,7 @@ fn TwoBranches() -> impl IntoView {
             <div class="help-box">
                 <header role="none">
                     <h2 id="compare-title">"Two branches"</h2>
-                    <Steps clock=use_run().view(Refresh::Event, clock_view)/>
+                    <div class="compare-playback"><PlayButton clock/><Steps clock/></div>
                     <div class="compare-moments" role="group" aria-label="When">
                         <WhenButton name="At this moment" at_ends=false view/>
                         <WhenButton name="Where they end" at_ends=true view/>

@@ -290,20 +290,18 @@ fn Tools(view: Memo<LessonView>) -> impl IntoView {
     let turn = move |direction| send(CourseMsg::Turn(direction));
     let shows_everything = Memo::new(move |_| view.read().shows_everything == Some(true));
     let toggle = move |_| send(CourseMsg::ShowEverything(!shows_everything.get_untracked()));
-    // A task has this button beside its goals.
-    let start_over = || view! { <StartOver class="tool rare lesson-aid">{tool_face(Glyph::Again, t!("Start over"))}</StartOver> };
     view! {
+        // A task has this button beside its goals.
+        <Show when=move || !is_task(view)><StartOver class="tool rare">{tool_face(Glyph::Again, t!("Start over"))}</StartOver></Show>
         <button class="tool rare lesson-everything" type="button" hidden=move || view.read().shows_everything.is_none() on:click=toggle>
             {move || tool_face(Glyph::Panels, if shows_everything.get() { t!("Show less") } else { t!("Show everything") })}
         </button>
         <button class="tool rare" type="button" disabled=move || !view.read().can_skip on:click=move |_| turn(Direction::Next)>
             {tool_face(Glyph::Skip, t!("Skip"))}
         </button>
-        <Show when=move || is_task(view) fallback=start_over>
-            <button class="tool lesson-aid" type="button" disabled=move || !view.read().offers_help on:click=move |_| send(CourseMsg::Hint)>
-                {tool_face(Glyph::Hint, t!("Hint"))}
-            </button>
-        </Show>
+        <button class="tool" class:rare=move || !is_task(view) type="button" disabled=move || !view.read().offers_help on:click=move |_| send(CourseMsg::Hint)>
+            {tool_face(Glyph::Hint, t!("Hint"))}
+        </button>
         <button class="tool lesson-back" type="button" disabled=move || !view.read().can_go_back on:click=move |_| turn(Direction::Previous)>
             {tool_face(Glyph::Back, t!("previous page" => "Back"))}
         </button>

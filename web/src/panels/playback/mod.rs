@@ -27,38 +27,36 @@ use crate::ui::{Glyph, tool_face};
 pub fn Playback() -> impl IntoView {
     let shared = use_shared();
     let clock = use_run().view(Refresh::Frame, clock_view);
+    // In a lesson, the main button lets the run go on.
+    let can_let_run = move || shared.has(Feature::Moves) && !shared.is_led_by(Leads::Lesson);
     view! {
         <div class="playback" role="group" aria-label=t!("Playback")>
-            <Show when=move || shared.has(Feature::Moves) fallback=move || view! { <Steps clock/> }><LetItRun/></Show>
+            <Show when=can_let_run fallback=move || view! { <PlayButton clock/> }><LetItRun/></Show>
             <Show when=move || shared.has(Feature::Undo)><Undo/></Show>
-            <Show when=move || shared.has(Feature::StartOver)><Restart/></Show>
-            <Show when=move || shared.has(Feature::Moves)><Redo/></Show>
+            <Show when=move || shared.has(Feature::LectureTools) fallback=move || view! { <Steps clock/> }><Redo/></Show>
         </div>
     }
 }
 
+/// A lecture has a speed and steps only while it runs. They then share the room of its moves with the timeline.
 #[component]
 pub fn SpeedAndClock() -> impl IntoView {
     let shared = use_shared();
     let clock = use_run().view(Refresh::Frame, clock_view);
     view! {
-        <Show when=move || !shared.has(Feature::Moves)><Speed/></Show>
+        <Show when=move || shared.has(Feature::LectureTools) fallback=Speed>
+            <Show when=move || !shared.has(Feature::Moves)><div class="lecture-time rare"><Steps clock/><Speed/></div></Show>
+        </Show>
         <Show when=move || shared.shows(Part::Laboratory) fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
     }
 }
 
-/// The buttons that play the run, and step through it.
 #[component]
-pub fn Steps(
-    /// The moment, and whether the run plays.
-    #[prop(into)]
-    clock: Signal<ClockView>,
-) -> impl IntoView {
+pub fn PlayButton(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let shared = use_shared();
     let plays = Memo::new(move |_| clock.read().playing);
     let name = move || if plays.get() { t!("playback" => "Pause") } else { t!("playback" => "Play") };
-    let has_steps = move || shared.has(Feature::StepButtons);
     let toggle = move |_| {
         if plays.get_untracked() {
             dispatcher.send(PlaybackMsg::Pause);
@@ -71,39 +69,49 @@ pub fn Steps(
         }
     };
     view! {
-        <div class="segments">
+        <button
+            class="tool play"
+            class:rare=move || shared.is_led_by(Leads::Lesson)
+            type="button"
+            aria-label=name
+            title=t!("Play or pause (space)")
+            disabled=move || shared.has(Feature::Moves)
+            on:click=toggle
+        >
+            {move || tool_face(if plays.get() { Glyph::Pause } else { Glyph::Play }, name())}
+        </button>
+    }
+}
+
+/// The buttons that step through the run, or go back to its start.
+#[component]
+pub fn Steps(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let shared = use_shared();
+    let can_step_back = Memo::new(move |_| clock.read().can_step_back);
+    view! {
+        <Show when=move || shared.has(Feature::StepButtons)>
             <button
-                class="tool play"
-                class:rare=move || shared.is_led_by(Leads::Lesson)
+                class="tool rare"
                 type="button"
-                aria-label=name
-                title=t!("Play or pause (space)")
-                on:click=toggle
+                aria-label=t!("Step back")
+                title=t!("Step back (left arrow)")
+                disabled=move || !can_step_back.get()
+                on:click=move |_| dispatcher.send(PlaybackMsg::StepBack)
             >
-                {move || tool_face(if plays.get() { Glyph::Pause } else { Glyph::Play }, name())}
+                {tool_face(Glyph::StepBack, t!("Step back"))}
             </button>
-            <Show when=has_steps>
-                <button
-                    class="tool rare"
-                    type="button"
-                    aria-label=t!("Step back")
-                    title=t!("Step back (left arrow)")
-                    disabled=move || !clock.read().can_step_back
-                    on:click=move |_| dispatcher.send(PlaybackMsg::StepBack)
-                >
-                    {tool_face(Glyph::StepBack, t!("Step back"))}
-                </button>
-                <button
-                    class="tool rare"
-                    type="button"
-                    aria-label=t!("Step forward")
-                    title=t!("Step forward (right arrow)")
-                    on:click=move |_| dispatcher.send(PlaybackMsg::StepForward)
-                >
-                    {tool_face(Glyph::StepForward, t!("Step forward"))}
-                </button>
-            </Show>
-        </div>
+            <button
+                class="tool rare"
+                type="button"
+                aria-label=t!("Step forward")
+                title=t!("Step forward (right arrow)")
+                on:click=move |_| dispatcher.send(PlaybackMsg::StepForward)
+            >
+                {tool_face(Glyph::StepForward, t!("Step forward"))}
+            </button>
+        </Show>
+        <Show when=move || shared.has(Feature::StartOver)><Restart/></Show>
     }
 }
 

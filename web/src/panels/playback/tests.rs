@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
 
-use super::{Clock, ClockView, Speed, Steps};
+use super::{Clock, ClockView, PlayButton, Speed, Steps};
 use crate::test_support::{Mounted, attribute, send, settled};
 
 #[wasm_bindgen_test]
@@ -14,6 +14,7 @@ async fn playback_says_what_its_button_would_do() {
     let clock = RwSignal::new(ClockView { time_us: 3_482_900, playing: true, can_step_back: true });
     let mounted = Mounted::new(move || {
         view! {
+            <PlayButton clock/>
             <Steps clock/>
             <Speed/>
             <Clock clock/>

@@ -128,8 +128,10 @@ pub enum Feature {
     /// The findings of a message log, in place of the laboratory's tabs, and the legend of what it proves.
     Findings,
     SplitButton,
-    /// The list of moves in place of the timeline, the places in the logs, and *Redo*.
+    /// The list of moves in place of the time, and the places in the logs.
     Moves,
+    /// *Redo*, *Deliver all* and the main button. They stay after *Let it run*, so that no tool moves.
+    LectureTools,
     /// The arrow keys go by moves, and *Break it* changes the lecture.
     LectureControls,
     StepButtons,
@@ -184,7 +186,7 @@ impl Screen {
             Feature::SplitButton => !is_learn,
             Feature::SuggestedValues => is_play,
             Feature::MessageDetails => is_play && self.has(Feature::Column),
-            Feature::StartOver => is_play && !is_by_hand,
+            Feature::StartOver => is_play,
             Feature::Description => self.view == PageView::Laboratory,
             Feature::MessageNames => !is_learn || has_all_panels,
             // Lessons and answers choose their own pictures, and a message log proves no data.
@@ -196,6 +198,7 @@ impl Screen {
             }
             Feature::Findings => is_log,
             Feature::Moves => is_by_hand && !has_all_panels,
+            Feature::LectureTools => self.is_lecture() && !has_all_panels,
             Feature::LectureControls => is_by_hand && is_play,
             Feature::StepButtons => has_all_panels || self.is_on_projector,
             Feature::Undo => {
@@ -205,11 +208,12 @@ impl Screen {
                         || self.is_on_projector
                         || self.is_lecture())
             }
-            Feature::TeachByHand => is_play && !is_by_hand && !is_embedded,
+            // A lecture has this button in its bar.
+            Feature::TeachByHand => is_play && !self.is_lecture() && !is_embedded,
             Feature::LearnButton => {
                 self.has(Feature::Introduction) && self.leads == Leads::Visitor && !self.is_on_projector
             }
-            Feature::TypeLogs => is_by_hand && self.has(Feature::Introduction),
+            Feature::TypeLogs => self.is_lecture() && self.has(Feature::Introduction),
             Feature::FullPageLink => is_embedded,
         }
     }
@@ -245,7 +249,7 @@ impl PageSession {
             embedding: self.embedding,
             parts: parts::shown_parts(self, view, is_on_projector),
             narration: self.narration(view, run),
-            leads: self.leads(view, run),
+            leads: self.leads(view),
             regions: self.regions,
             is_figure: self
                 .world()
@@ -273,7 +277,7 @@ impl PageSession {
         }
     }
 
-    fn leads(&self, view: PageView, run: RunKind) -> Leads {
+    fn leads(&self, view: PageView) -> Leads {
         if self.course.open().is_some() {
             Leads::Lesson
         } else if self.faq_entry().is_some() {
@@ -282,7 +286,7 @@ impl PageSession {
             Leads::CourseStart
         } else if self.counterexample().is_some() || self.counterexamples.shown_search().is_some() {
             Leads::Counterexample
-        } else if run == RunKind::ByHand && view == PageView::Play {
+        } else if self.run().began_by_hand && view == PageView::Play {
             Leads::Lecture
         } else {
             Leads::Visitor

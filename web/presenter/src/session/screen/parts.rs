@@ -34,6 +34,9 @@ const PLAY: &[Part] = &[
 /// The parts of the laboratory that Play has on a projector.
 const FOR_TEACHERS: &[Part] = &[Part::WhatIf, Part::ReplicationMarks, Part::RequestOptions];
 
+/// The parts of the laboratory that a lecture has.
+const FOR_LECTURES: &[Part] = &[Part::WhatIf, Part::RequestOptions];
+
 /// The parts that a run by hand lacks. No timer runs out in it by itself.
 const NOT_BY_HAND: &[Part] = &[Part::Timers];
 
@@ -56,10 +59,9 @@ pub(super) fn shown_parts(session: &PageSession, view: PageView, is_on_projector
     }
     match view {
         PageView::Laboratory => Parts::ALL,
-        PageView::Play if is_by_hand => {
-            play.with(Part::WhatIf).with(Part::RequestOptions).without(Parts::of(NOT_BY_HAND))
-        }
+        PageView::Play if is_by_hand => play.union(Parts::of(FOR_LECTURES)).without(Parts::of(NOT_BY_HAND)),
         PageView::Play if is_on_projector => play.union(Parts::of(FOR_TEACHERS)).union(session.faq_actions()),
+        PageView::Play if session.run().began_by_hand => play.union(Parts::of(FOR_LECTURES)),
         PageView::Play | PageView::Learn => play.union(session.faq_actions()),
     }
 }

@@ -34,7 +34,7 @@ const TABLE: &str = "
     lecture   learn      window    | Learn Notes Timers Cuts Moves Undo
     lecture   laboratory window    | Laboratory Move Timers Cuts Indexes WhatIf Laboratory ScenarioMenu Undo
     lecture   laboratory projector | Play Move Cuts WhatIf ScenarioMenu Introduction Moves Undo
-    let-run   play       window    | Play Caption Timers Cuts Introduction Undo TeachByHand
+    let-run   play       window    | Play Caption Timers Cuts WhatIf Introduction Undo
     broken    play       window    | Play Notes Timers Cuts Introduction Undo TeachByHand
     broken    laboratory window    | Laboratory Notes Timers Cuts Indexes WhatIf Laboratory ScenarioMenu Undo
     broken    laboratory projector | Play Notes Timers Cuts WhatIf ScenarioMenu Introduction Undo TeachByHand
