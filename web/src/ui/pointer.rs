@@ -14,3 +14,9 @@ pub fn position_in_handler(event: &MouseEvent) -> Point {
     let edge = handler_of(event).get_bounding_client_rect();
     Point { x: f64::from(event.client_x()) - edge.left(), y: f64::from(event.client_y()) - edge.top() }
 }
+
+/// Whether this press may begin a drag. Any other may open the browser's menu, and then the page never sees its release.
+/// On a Mac, a click with Ctrl does that too.
+pub fn is_main_button(press: &MouseEvent) -> bool {
+    press.button() == 0 && !press.ctrl_key()
+}

@@ -148,6 +148,14 @@ impl LineSegment {
         (on_line.contains(&own_part) && on_line.contains(&other_part)).then_some(own_part)
     }
 
+    /// Whether the ends of another line lie on different sides of this one, if that went on for ever. A point on the
+    /// line belongs to one side, so a path that has a corner there crosses it only once.
+    pub(crate) fn separates(&self, other: &LineSegment) -> bool {
+        let way = self.from.vector_to(self.to);
+        let is_right = |point| way.cross(self.from.vector_to(point)) > 0.0;
+        is_right(other.from) != is_right(other.to)
+    }
+
     /// Returns the distance from its nearest point to this one.
     pub fn distance(&self, to: Point) -> f64 {
         let heading = self.heading();

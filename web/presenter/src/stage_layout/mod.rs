@@ -4,3 +4,4 @@ pub mod arrangement;
 pub mod geometry;
 pub mod messages_in_flight;
 pub mod split;
+pub mod stroke;

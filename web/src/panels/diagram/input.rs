@@ -9,7 +9,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::DiagramState;
 use super::pinch::{Pinch, on_screen};
-use crate::ui::{handler_of, position_in_handler, wheel_turn};
+use crate::ui::{handler_of, is_main_button, position_in_handler, wheel_turn};
 
 /// The shortest and the longest span in view, in microseconds.
 const SPAN_US: (u64, u64) = (10_000, 120_000_000);
@@ -45,6 +45,9 @@ impl DiagramState {
     }
 
     pub(super) fn press(self, event: &PointerEvent) {
+        if !is_main_button(event) {
+            return;
+        }
         // Without the capture, a drag would end at the edge of the diagram.
         let _ = handler_of(event).set_pointer_capture(event.pointer_id());
         let (from_us, to_us) = self.span();

@@ -10,7 +10,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::{TimelineState, ZOOM};
 use crate::state::use_shared;
-use crate::ui::{For, Paths, handler_of, named, position_in_handler, watch_size, wheel_turn};
+use crate::ui::{For, Paths, handler_of, is_main_button, named, position_in_handler, watch_size, wheel_turn};
 
 /// Step of an arrow key, and of Page Up and Page Down, as a fraction of the span in view.
 const STEP: f64 = 0.005;
@@ -29,6 +29,9 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
     let shared = use_shared();
     let is_dragged = RwSignal::new(false);
     let press = move |event: PointerEvent| {
+        if !is_main_button(&event) {
+            return;
+        }
         // Without the capture, a drag would end at the edge of the strip.
         let _ = handler_of(&event).set_pointer_capture(event.pointer_id());
         is_dragged.set(true);
