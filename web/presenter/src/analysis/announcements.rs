@@ -6,6 +6,7 @@ use mini_raft_course::experiments::acts_for_visitor;
 use mini_raft_sim::servers::{has_broken_link, reaches_majority, works};
 
 use super::Analysis;
+use super::links::has_total_loss;
 use super::news::{News, begins_election};
 
 /// Something to read aloud.
@@ -76,6 +77,7 @@ impl Analysis<'_> {
             News::Partitioned => has_broken_link(world),
             News::HealedOneWay { from, to } => !world.network().is_cut(from, to),
             News::Healed { link: Some((from, to)) } => works(world, from, to),
+            News::Healed { link: None } => !has_total_loss(world),
             _ => true,
         }
     }

@@ -7,6 +7,7 @@ use mini_raft_sim::servers::has_lost_disk;
 
 use super::Analysis;
 use super::election::{SlowNetwork, best_ballot, candidates, lost_too_many_disks, slow_network};
+use super::links::{has_cuts, has_total_loss};
 use super::votes::Votes;
 
 /// The prospect of a cluster without a leader.
@@ -38,7 +39,7 @@ pub struct Stuck {
     pub lost_disks: Vec<NodeId>,
     /// Whether a link is cut.
     pub has_cuts: bool,
-    /// Whether a link that is not cut loses every message.
+    /// Whether a link loses every message.
     pub has_total_loss: bool,
     /// Whether so many disks are lost that nothing helps.
     pub is_final: bool,
@@ -81,8 +82,8 @@ fn stuck(world: &World, best: Option<Ballot>) -> Stuck {
         down,
         paused,
         lost_disks,
-        has_cuts: world.network().links().any(|(_, _, link)| link.cut),
-        has_total_loss: world.network().links().any(|(_, _, link)| !link.cut && link.loss >= 1.0),
+        has_cuts: has_cuts(world),
+        has_total_loss: has_total_loss(world),
         is_final: lost_too_many_disks(world),
     }
 }

@@ -26,6 +26,7 @@ pub mod importance;
 pub mod leaderless;
 pub(crate) mod lease;
 pub mod lecture;
+pub(crate) mod links;
 pub mod logs;
 pub(crate) mod majorities;
 pub(crate) mod member_change;

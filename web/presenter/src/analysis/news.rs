@@ -8,6 +8,7 @@ use mini_raft_core::time::Micros;
 use super::Analysis;
 use super::data::command;
 use super::importance::Importance;
+use super::links::beyond_split;
 use super::reads::{ReadAnswer, arrived_answer};
 use super::votes::won_as_outsider;
 use crate::history::past_events::Past;
@@ -205,6 +206,7 @@ impl<'a> Analysis<'a> {
             events.insert(events.partition_point(|later| later.seq > request.seq), request);
         }
         events.retain(|event| !(self.is_by_hand() && only_steers_move(event)));
+        events.retain(|event| !places_new_server(event, self.world, self.past));
         events
     }
 }
@@ -346,6 +348,21 @@ fn of_command(command: &Command, event: &Event, world: &World, past: Past) -> Op
         Command::Drop(filter) if filter.id.is_some() => News::Dropped,
         _ => return None,
     })
+}
+
+/// Whether this event is a cut that only keeps a server that has just been added on its leader's side of a split.
+fn places_new_server(event: &Event, world: &World, past: Past) -> bool {
+    let EventKind::Fault(Command::Cut { from, to: Target::Node(to), .. }) = &event.kind else { return false };
+    let earlier = past.important.milestones().rev().skip_while(|other| other.seq > event.seq);
+    let leader = earlier.take_while(|other| other.at == event.at).find_map(|other| match &other.kind {
+        EventKind::Fault(Command::Members { add, learners, .. })
+            if add.contains(from) || learners.contains(from) =>
+        {
+            other.node
+        }
+        _ => None,
+    });
+    leader.is_some_and(|leader| beyond_split(world, leader).contains(to))
 }
 
 fn node_ids(world: &World, targets: &[Target]) -> Vec<NodeId> {

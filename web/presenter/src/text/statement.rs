@@ -10,6 +10,7 @@ use mini_raft_course::what_if::safety::guarantees_hold;
 
 use super::labels::full_stop;
 use super::{literals, names, refusal, sentences, server, tally, vote};
+use crate::analysis::links::{has_cuts, has_total_loss};
 use crate::analysis::news::News;
 use crate::analysis::reads::ReadAnswer;
 use crate::analysis::request_wait::Wait;
@@ -75,6 +76,17 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
                 sentences([fact, tr!("The rest are not a majority: go back in time.")])
             } else {
                 fact
+            }
+        }
+        State::Disconnected if has_total_loss(world) => {
+            if has_cuts(world) {
+                // Translators: "Loss" is the name of a slider.
+                tr!("Links are cut, or lose every message: heal them, and lower Loss in the laboratory.")
+            } else {
+                // Translators: "Loss" is the name of a slider.
+                tr!(
+                    "Links lose every message, so no server can get a majority: lower Loss in the laboratory."
+                )
             }
         }
         State::Disconnected => match world.leader() {

@@ -11,10 +11,11 @@ use mini_raft_course::experiments::{Experiment, Results, SERVERS, Write};
 use mini_raft_sim::servers::{groups, has_broken_link, has_lost_disk, reaches_majority, voting_node};
 
 use super::view::next_city;
+use crate::analysis::links::has_total_loss;
 use crate::analysis::states::State;
 use crate::analysis::tally::majority_of;
 use crate::analysis::visitor::{is_at_limit, own_clients, sending_client};
-use crate::msg::{ClusterMsg, LibraryMsg, Msg};
+use crate::msg::{ClusterMsg, LibraryMsg, Msg, NetworkUpdate};
 use crate::session::PageSession;
 use crate::stage_layout::split::small_side;
 use crate::{t, tr};
@@ -52,6 +53,9 @@ pub(super) fn next_step(experiment: Option<Experiment>, session: &PageSession) -
     let now = Situation { world, results: session.run().results(), state, leader };
 
     // The visitor may have done anything to the cluster, so first deal with the obstacles to the experiment.
+    if has_total_loss(world) {
+        return end_loss();
+    }
     if now.state == State::Disconnected && has_broken_link(world) {
         return Step { is_quiet: true, ..heal(t!("No side has a majority. Heal the links.")) };
     }
@@ -262,6 +266,13 @@ impl Situation<'_> {
 fn switch_on(machine: &Machine) -> ClusterMsg {
     let node = machine.id().0;
     if machine.status() == Status::Paused { ClusterMsg::Resume(node) } else { ClusterMsg::Restart(node) }
+}
+
+fn end_loss() -> Step {
+    let no_loss = ClusterMsg::Network(NetworkUpdate { loss: Some(0.0), ..NetworkUpdate::default() });
+    // Translators: "Loss" is the name of a slider.
+    let name = tr!("Set Loss to 0");
+    Step { is_quiet: true, ..offer(t!("Links lose every message."), name, [no_loss]) }
 }
 
 fn heal_first() -> Step {

@@ -10,6 +10,7 @@ use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_sim::servers::reaches_majority;
 
 use crate::analysis::election::{best_ballot, can_elect};
+use crate::analysis::links::{has_cuts, has_total_loss};
 use crate::msg::{ClusterMsg, Msg};
 use crate::session::player::{NoticeView, Tone};
 use crate::text::what_if;
@@ -86,11 +87,11 @@ fn of_lost_majority(world: &World) -> NoticeView {
     let title = t!("Nobody can win an election now: no server can get a majority of the votes.");
     let notice = NoticeView::new(Tone::Plain, title, why.into_iter().collect());
     let mut msgs: Vec<ClusterMsg> = world.machines().iter().filter_map(brings_back).collect();
-    if world.network().links().any(|(_, _, link)| link.cut) {
+    if has_cuts(world) {
         msgs.push(ClusterMsg::HealAll);
     }
     // Healing does not fix a link that loses every message.
-    if msgs.is_empty() || world.network().links().any(|(_, _, link)| link.loss >= 1.0) {
+    if msgs.is_empty() || has_total_loss(world) {
         return notice;
     }
     msgs.push(ClusterMsg::SplitVote);

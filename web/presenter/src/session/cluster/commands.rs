@@ -9,6 +9,7 @@ use mini_raft_core::time::Micros;
 use mini_raft_sim::servers;
 use mini_raft_sim::servers::running;
 
+use crate::analysis::links::beyond_split;
 use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate, YOU};
 use crate::{t, text, trn};
 
@@ -50,7 +51,7 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
         ClusterMsg::Delay { message, ms } => {
             vec![Command::Delay { filter: exactly(message), by: Micros::from_millis(u64::from(ms)) }]
         }
-        ClusterMsg::Partition(ref group) => vec![partition(group, world)],
+        ClusterMsg::Partition(ref group) => split(group, world),
         ClusterMsg::Clock { node, rate } => {
             vec![Command::Clock { node: target(node), rate: millionths(rate) }]
         }
@@ -60,11 +61,15 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
         }
         ClusterMsg::Member { node, change } => {
             let node_if = |wanted| if change == wanted { vec![target(node)] } else { Vec::new() };
-            vec![Command::Members {
+            let mut commands = vec![Command::Members {
                 add: node_if(MemberChange::Add),
                 remove: node_if(MemberChange::Remove),
                 learners: node_if(MemberChange::Learn),
-            }]
+            }];
+            if world.machine(NodeId(node)).is_none() {
+                commands.extend(cuts_of_new_server(node, world));
+            }
+            commands
         }
         ClusterMsg::Request { ref op, to, once } => {
             // Without a leader, a client asks any node that runs, and retries.
@@ -89,7 +94,7 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
 
 /// Returns the reason if the leader would refuse this membership change. A copy of the leader gives the answer.
 pub(super) fn refused_change(commands: &[Command], world: &World) -> Option<&'static str> {
-    let [Command::Members { add, remove, learners }] = commands else { return None };
+    let [Command::Members { add, remove, learners }, ..] = commands else { return None };
     let leader = world.machine(world.leader()?)?;
     let change =
         MembershipChange { add: node_ids(add), remove: node_ids(remove), learners: node_ids(learners) };
@@ -148,15 +153,39 @@ fn others(world: &World, node: u32) -> impl Iterator<Item = Target> {
     ids.filter(move |id| id.0 != node).map(Target::Node)
 }
 
-/// Returns the command that divides each group of connected nodes: into those on this side, and the others.
-fn partition(side: &[u32], world: &World) -> Command {
+/// Returns the commands that cut the links between this side and the other nodes, and change no other link.
+fn split(side: &[u32], world: &World) -> Vec<Command> {
+    let network = world.network();
+    let crosses = |from: NodeId, to: NodeId| side.contains(&from.0) != side.contains(&to.0);
+    // A partition is one step, but it sets every link: for example, it heals those within a group.
+    let groups = divided_groups(side, world);
+    let group_of = |id: NodeId| groups.iter().position(|group| group.contains(&id.into()));
+    let is_partition = network.links().all(|(from, to, link)| {
+        let are_apart = group_of(from) != group_of(to);
+        are_apart == (link.cut || crosses(from, to))
+    });
+    if is_partition {
+        return vec![Command::Partition { groups }];
+    }
+    let across = network.links().filter(|(from, to, _)| from < to && crosses(*from, *to));
+    across.map(|(from, to, _)| Command::Cut { from: from.into(), to: to.into(), both: true }).collect()
+}
+
+/// Divides each group of connected nodes: into those on this side, and the others.
+fn divided_groups(side: &[u32], world: &World) -> Vec<Vec<Target>> {
     let parts = servers::groups(world).into_iter().flat_map(|group| {
         let (these, others): (Vec<u32>, Vec<u32>) =
             group.iter().map(|id| id.0).partition(|node| side.contains(node));
         [these, others]
     });
-    let groups = parts.filter(|part| !part.is_empty()).map(|part| part.into_iter().map(target).collect());
-    Command::Partition { groups: groups.collect() }
+    parts.filter(|part| !part.is_empty()).map(|part| part.into_iter().map(target).collect()).collect()
+}
+
+/// Returns the cuts that put a new server on the leader's side of a split. The simulator links it to all servers.
+fn cuts_of_new_server(node: u32, world: &World) -> Vec<Command> {
+    let Some(leader) = world.leader() else { return Vec::new() };
+    let others = beyond_split(world, leader).into_iter();
+    others.map(|other| Command::Cut { from: target(node), to: other.into(), both: true }).collect()
 }
 
 fn micros((least, most): (f64, f64)) -> (Micros, Micros) {
