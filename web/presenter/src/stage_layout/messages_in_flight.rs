@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
 use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{DropReason, Endpoint, Flight, Machine, NetworkPayload, World};
+use mini_raft_core::sim::{DropReason, Endpoint, Flight, Machine, NetworkPayload, Status, World};
 
 use super::geometry::{Geometry, HALFWAY, RouteEnd};
 use crate::analysis::visitor::person_position;
@@ -146,8 +146,10 @@ pub enum MessageShape {
     Pill { words: String, request: bool },
 }
 
-/// Maximum number of messages that are drawn, the oldest ones first. More would be unreadable, and slow down the page.
+/// Maximum number of drawn messages that are under way, the oldest first. More would be unreadable, and slow down the page.
 const PLACED_MAX: usize = 1_000;
+/// Maximum number of drawn messages that wait at each paused server, the latest first. They lie on top of each other.
+const WAITING_MAX: usize = 100;
 /// The least distance between a message and its duplicate, before scaling.
 const DUPLICATE_GAP: f64 = 20.0;
 
@@ -160,7 +162,7 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
     // A duplicate shares the payload of its original. For each payload, this has the place of the latest copy on
     // its lane, and how far that copy was moved aside.
     let mut copies: BTreeMap<*const NetworkPayload, (Point, f64)> = BTreeMap::new();
-    for flight in world.flights().take(PLACED_MAX) {
+    for flight in drawn_flights(world) {
         let Some(ends) = ends(world, geometry, &flight.from, &flight.to) else {
             continue;
         };
@@ -199,8 +201,25 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
     }
 }
 
+/// Returns the messages to draw. Those that pile up at a paused server take no room from the others.
+fn drawn_flights(world: &World) -> impl Iterator<Item = &Flight> {
+    let mut waiting = Vec::new();
+    for paused in world.machines().iter().filter(|machine| machine.status() == Status::Paused) {
+        let receiver = Endpoint::Node(paused.id());
+        let pile: Vec<&Flight> =
+            world.flights().filter(|flight| flight.waiting && flight.to == receiver).collect();
+        waiting.extend_from_slice(&pile[pile.len().saturating_sub(WAITING_MAX)..]);
+    }
+    let under_way = world.flights().filter(|flight| !flight.waiting);
+    waiting.into_iter().chain(under_way.take(PLACED_MAX))
+}
+
 /// A real node reports a loss only afterwards, so the link counts too.
 fn ends_at_cut(world: &World, flight: &Flight) -> bool {
+    // A message that waits at a paused server has left its link.
+    if flight.waiting {
+        return false;
+    }
     let (Endpoint::Node(from), Endpoint::Node(to)) = (&flight.from, &flight.to) else { return false };
     matches!(flight.lost, Some((_, DropReason::Cut))) || world.network().is_cut(*from, *to)
 }
@@ -377,6 +396,31 @@ mod tests {
         sample.run_for(100);
         assert_eq!(before.motion, Motion::Held);
         assert_eq!(of_it(&sample), Some(before));
+    }
+
+    #[test]
+    fn messages_wait_at_a_paused_server_although_it_is_isolated() {
+        let (mut sample, leader) = TestRun::with_leader();
+        let paused = NodeId((leader.0 + 1) % 5);
+        sample.command(Command::Pause { node: paused.into() });
+        sample.run_for(200);
+        let id = sample.world().flights().find(|flight| flight.waiting).expect("a heartbeat waits").id;
+        let before = placed(&sample).into_iter().find(|flight| flight.id == id).expect("it is drawn");
+        sample.isolate(paused);
+        assert!(placed(&sample).contains(&before));
+    }
+
+    #[test]
+    fn the_pile_at_a_paused_server_hides_no_other_message() {
+        let (mut sample, leader) = TestRun::with_leader();
+        sample.command(Command::Pause { node: NodeId((leader.0 + 1) % 5).into() });
+        sample.run_for(60_000);
+        sample.run_until(|world| world.flights().any(|flight| !flight.waiting));
+        assert!(sample.world().flights().filter(|flight| flight.waiting).count() > PLACED_MAX);
+        let placed = placed(&sample);
+        for flight in sample.world().flights().filter(|flight| !flight.waiting) {
+            assert!(placed.iter().any(|drawn| drawn.id == flight.id));
+        }
     }
 
     #[test]

@@ -45,6 +45,8 @@ pub struct Animation {
     passes_clicks: bool,
     /// The elements of the messages in flight, sorted by the messages' ids.
     shown: Vec<MessageElement>,
+    /// The player's `switch_count` when these elements got their messages.
+    switch_count: u64,
     /// Hidden elements, for reuse.
     free: Vec<MessageElement>,
     frame: u64,
@@ -85,6 +87,10 @@ impl Animation {
 
     /// Shows everything at its present position.
     pub fn show(&mut self, session: &PageSession) {
+        if self.switch_count != session.player.switch_count {
+            self.switch_count = session.player.switch_count;
+            self.free_all_but(NO_FRAME);
+        }
         let selected = match session.selection.current() {
             Selection::Message(id) => Some(id),
             _ => None,

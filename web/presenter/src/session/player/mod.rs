@@ -65,6 +65,8 @@ pub struct Player {
     pub revision: u64,
     /// How often the run has jumped to a distant moment of its branch.
     pub jump_count: u64,
+    /// How often another run or branch has taken the screen. The id of a message may then stand for another one.
+    pub switch_count: u64,
     key_moments: KeyMoments,
     /// Whether the user has seen the result of the scenario.
     is_result_shown: bool,
@@ -105,6 +107,7 @@ impl Player {
             announcer: Announcer::default(),
             revision: 0,
             jump_count: 0,
+            switch_count: 0,
             key_moments: KeyMoments::default(),
             is_result_shown: false,
             previous: None,
@@ -279,6 +282,7 @@ impl Player {
     /// Catches up with a change of the branch from `parted_at` on that leaves the past as it is.
     pub(super) fn enter_branch(&mut self, parted_at: Micros) {
         self.run.enter_branch(parted_at);
+        self.switch_count += 1;
         self.after_move();
     }
 

@@ -179,6 +179,7 @@ impl Player {
         self.breakpoints.ignores_violations = false;
         self.key_moments = KeyMoments::default();
         self.is_result_shown = false;
+        self.switch_count += 1;
         self.changes = Changes { new_run: true, ..Changes::default() };
         std::mem::replace(&mut self.run, run)
     }
