@@ -6,6 +6,7 @@ use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::sim::event::ClientError;
 use mini_raft_core::sim::{Client, Event, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
+use mini_raft_course::experiments::CLIENTS;
 
 use super::data::op_of;
 use super::{A_WHILE, Analysis};
@@ -34,6 +35,7 @@ pub struct UserRequest<'a> {
     /// The number of the event that ended it, or `number` while it is open.
     pub last_event: u64,
     pub request: Request<'a>,
+    began_at: Micros,
     /// How long it took, or has taken so far.
     pub took: Micros,
     /// The index at which it was answered.
@@ -82,6 +84,23 @@ impl<'a> Analysis<'a> {
         self.past.important.requests().rev().filter_map(move |event| self.user_request(event))
     }
 
+    /// Returns the ended requests that overlap with the user's latest one, directly or through each other, the newest
+    /// first. None of them was still the latest when it had its result.
+    pub(crate) fn overlapped_requests(self) -> Vec<UserRequest<'a>> {
+        let mut requests = self.user_requests();
+        let Some(latest) = requests.next() else { return Vec::new() };
+        let mut since = latest.began_at;
+        let mut overlapped = Vec::new();
+        for earlier in requests.take(CLIENTS.len()) {
+            let has_ended = matches!(earlier.request.progress, Progress::Ended(_));
+            if has_ended && earlier.began_at + earlier.took >= since {
+                since = earlier.began_at;
+                overlapped.push(earlier);
+            }
+        }
+        overlapped
+    }
+
     /// Whether this event ends a request of the user, who has sent a later one in the meantime.
     pub(crate) fn ends_earlier_request(self, end: &Event) -> bool {
         let EventKind::Return { client: own, .. } = &end.kind else { return false };
@@ -109,6 +128,7 @@ impl<'a> Analysis<'a> {
                 number,
                 last_event: end.seq,
                 request: self.ended_by(end)?,
+                began_at: began.at,
                 took,
                 index,
                 queued: 0,
@@ -123,6 +143,7 @@ impl<'a> Analysis<'a> {
             number,
             last_event: number,
             request: client.and_then(|client| self.request(client)).unwrap_or(waits),
+            began_at: began.at,
             took: self.world.now() - began.at,
             index: None,
             queued: client.map_or(0, Client::queued),

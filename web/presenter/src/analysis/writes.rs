@@ -14,6 +14,11 @@ impl<'a> Analysis<'a> {
         self.writes().filter(|write| is_lost(self.world, write)).map(|write| &write.op).collect()
     }
 
+    /// Whether the request that began with the event `seq` is such a write. Another one may have the same key and value.
+    pub(crate) fn is_lost_write(self, seq: u64) -> bool {
+        self.writes().any(|write| write.sent.event == seq && is_lost(self.world, write))
+    }
+
     /// Returns the lost write that is the latest thing to tell the visitor: their last request, or one that a log has
     /// removed since that request last moved on.
     pub(crate) fn newly_lost_write(self) -> Option<&'a Op> {
@@ -37,6 +42,11 @@ impl<'a> Analysis<'a> {
     pub(crate) fn resent_writes(self) -> Vec<&'a Op> {
         let resent = self.writes().filter(|write| replacement(self.world, write).is_some());
         resent.map(|write| &write.op).collect()
+    }
+
+    /// Whether the request that began with the event `seq` is such a write.
+    pub(crate) fn is_resent_write(self, seq: u64) -> bool {
+        self.writes().any(|write| write.sent.event == seq && replacement(self.world, write).is_some())
     }
 
     /// Returns such a write, if it is among the committed entries after `from`, up to `last`.

@@ -128,6 +128,7 @@ pub fn RequestForm() -> impl IntoView {
     let answer = move || {
         view! {
             <p class="request-answer" data-state=move || status.read().state.map(RequestState::name)>
+                <span>{move || sentence(&status.read().earlier_results)} " "</span>
                 <span class:for-screen-readers=move || !status.read().shows_result>{move || sentence(&status.read().result)} " "</span>
                 <span class="request-exceptions" aria-live="polite"><Exceptions status/></span>
             </p>

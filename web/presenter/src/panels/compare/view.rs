@@ -29,6 +29,8 @@ pub struct CompareView {
     pub at_ends: bool,
     /// The current branch and the other one.
     pub sides: [SideView; 2],
+    /// Says in which branches an action has stopped the scripted client, if in any.
+    pub stopped_client: Option<String>,
     /// The first visible log index, and the one after the last.
     pub shown: (u64, u64),
     /// The logs of each node.
@@ -98,10 +100,8 @@ pub fn compare_view(session: &PageSession) -> Option<CompareView> {
     let (at, other_at) = if comparison.at_ends { (present.end(), other.end()) } else { (now, now) };
     let theirs = other.at(other_at);
     let ours = (at != now).then(|| present.at(at));
-    let (world, checks) = match &ours {
-        Some(run) => (run.world(), run.checks()),
-        None => (session.world(), session.run().present().checks()),
-    };
+    let ours = ours.as_ref().unwrap_or(session.run().present());
+    let are_stopped = [session.is_script_stopped(present, ours), session.is_script_stopped(other, &theirs)];
     let names = text::branches::names(branches);
     let name = |id| names.iter().find(|(other, _)| other.0 == id).map_or("", |(_, name)| name);
     let [our_name, their_name] = match comparison.branch {
@@ -111,9 +111,25 @@ pub fn compare_view(session: &PageSession) -> Option<CompareView> {
     Some(CompareView {
         branch: comparison.branch,
         at_ends: comparison.at_ends,
-        sides: [side(our_name, world, checks), side(their_name, theirs.world(), theirs.checks())],
-        ..compare_view_of(world, theirs.world())
+        sides: [
+            side(our_name, ours.world(), ours.checks()),
+            side(their_name, theirs.world(), theirs.checks()),
+        ],
+        stopped_client: stopped_client(are_stopped),
+        ..compare_view_of(ours.world(), theirs.world())
     })
+}
+
+fn stopped_client(are_stopped: [bool; 2]) -> Option<String> {
+    let branches = match are_stopped {
+        [false, false] => return None,
+        [true, false] => "A",
+        [false, true] => "B",
+        [true, true] => "both branches",
+    };
+    Some(format!(
+        "In {branches}, the client app stopped writing at the first action. So a shorter log does not mean that the cluster is stuck."
+    ))
 }
 
 /// Compares the logs and the state machines of two worlds.

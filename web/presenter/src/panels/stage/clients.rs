@@ -10,7 +10,7 @@ use super::figure::Tone;
 use super::note::{Rank, Report};
 use super::scene::{Moment, SUBJECT_WIDTH};
 use crate::analysis::distance::waited;
-use crate::analysis::requests::{Flaw, Progress, Request, is_left_over};
+use crate::analysis::requests::{Flaw, Progress, Request, SCRIPTED_CLIENT, is_left_over};
 use crate::analysis::visitor::{own_clients, people, person_position};
 use crate::graphics::text_width::{fitted, text_width};
 use crate::msg::{YOU, is_you};
@@ -33,6 +33,8 @@ pub struct ClientView {
     pub server: Option<NodeId>,
     /// Its request and what has become of it, while that is open or has just ended.
     pub lines: Vec<(String, Tone)>,
+    /// Whether the lines say instead that it sends no more requests.
+    pub(super) has_stopped: bool,
     /// Whether its answer breaks a guarantee.
     pub is_wrong: bool,
     /// The same words for the note, if its corner has no room for them.
@@ -43,6 +45,9 @@ impl ClientView {
     /// Returns what a screen reader says.
     pub fn sentence(&self) -> String {
         let name = labels::client(&self.name);
+        if self.has_stopped {
+            return tr!("{name} stopped writing at the first action.");
+        }
         let Some(((request, _), rest)) = self.lines.split_first() else { return tr!("A client: {name}.") };
         let mut lines = vec![format!("“{request}”")];
         lines.extend(rest.iter().map(|(words, _)| words.clone()));
@@ -55,6 +60,8 @@ pub(super) fn clients(moment: &Moment) -> Vec<ClientView> {
     for (position, client) in (0..).zip(people(moment.analysis.world)) {
         if is_you(client.id()) {
             views.push(visitor_view(moment, position, client));
+        } else if moment.tells_of_stopped_script && &*client.id().0 == SCRIPTED_CLIENT {
+            views.push(stopped_view(moment, position, client));
         } else {
             views.push(client_view(moment, position, client));
         }
@@ -99,10 +106,7 @@ fn visitor_view<'a>(moment: &Moment<'a>, position: u32, latest: &'a Client) -> C
     {
         view.lines = lines(moment, latest, &last.request);
     }
-    let is_resent = analysis
-        .user_requests()
-        .next()
-        .is_some_and(|last| analysis.resent_writes().last() == Some(&last.request.op));
+    let is_resent = analysis.user_requests().next().is_some_and(|last| analysis.is_resent_write(last.number));
     if is_resent && view.lines.len() < LINES_MAX {
         view.lines.push((tr!("was sent again"), Tone::Quiet));
     }
@@ -131,11 +135,39 @@ fn show_lost_writes(moment: &Moment, view: &mut ClientView) {
     }
 }
 
+/// Returns the scripted client after an action has stopped it. Without a word, the cluster would seem to be stuck.
+fn stopped_view<'a>(moment: &Moment<'a>, position: u32, client: &'a Client) -> ClientView {
+    let mut view = client_view(moment, position, client);
+    if view.is_wrong {
+        return view;
+    }
+    if client.operation().is_some() && !view.lines.is_empty() {
+        view.lines.truncate(LINES_MAX - 1);
+        // Translators: a short line after a client’s last request.
+        view.lines.push((tr!("then it stops"), Tone::Quiet));
+    } else {
+        view.has_stopped = true;
+        view.server = None;
+        // Translators: two short lines beside a client: "stopped writing", "at the first action".
+        view.lines = vec![(tr!("stopped writing"), Tone::Notable), (tr!("at the first action"), Tone::Quiet)];
+    }
+    let has_room = moment.geometry.request_width(position) > 0.0;
+    view.report = (!has_room).then(|| Report::new(moment.rank(&view.name, Rank::Client), view.sentence()));
+    view
+}
+
 /// Returns the client at this position among the clients, with its request. Words that do not fit beside it become a
 /// report for the note below the logs.
 fn client_view<'a>(moment: &Moment<'a>, position: u32, client: &'a Client) -> ClientView {
     let name = if is_you(client.id()) { YOU.to_owned() } else { client.id().to_string() };
-    let mut view = ClientView { name, server: None, lines: Vec::new(), is_wrong: false, report: None };
+    let mut view = ClientView {
+        name,
+        server: None,
+        lines: Vec::new(),
+        has_stopped: false,
+        is_wrong: false,
+        report: None,
+    };
     let Some(request) = moment.analysis.request(client) else { return view };
     // A request that Play's scripted client has abandoned would distract from the visitor's requests.
     if moment.is_play_scenario && is_left_over(client, moment.analysis.world.now()) {

@@ -63,6 +63,8 @@ pub(super) struct Moment<'a> {
     pub(super) topic: Option<Reason>,
     /// Whether the run is Play's scenario.
     pub(super) is_play_scenario: bool,
+    /// Whether to say that an action has stopped that scenario's client. In Play, this would distract from the action.
+    pub(super) tells_of_stopped_script: bool,
     /// The names of the servers and clients at which the user or a lesson points.
     subject: Option<Vec<String>>,
     /// Whether the card of a lesson describes this moment.
@@ -179,6 +181,8 @@ impl<'a> Moment<'a> {
             reason: shown_reason(session),
             topic: lesson_topic(session),
             is_play_scenario: session.shows_play_scenario(),
+            tells_of_stopped_script: screen.parts.has(Part::Laboratory)
+                && session.is_script_stopped(session.run().timeline(), session.run().present()),
             subject: match session.selection.current() {
                 Selection::Node(node) => Some(vec![NodeId(node).to_string()]),
                 _ => session.course.subject(session.run()),

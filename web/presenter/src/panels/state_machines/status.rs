@@ -1,15 +1,22 @@
 //! The line below the form. It says about the user's requests only what the stage and the logs do not show.
 
-use super::view::{RequestState, request_view};
+use super::view::{REQUESTS_MAX, RequestState, request_view};
+use crate::analysis::Analysis;
+use crate::analysis::requests::{Progress, UserRequest};
 use crate::analysis::visitor::is_at_limit;
 use crate::panels::stage::clients::{fits_visitor_corner, has_visitor_corner};
 use crate::session::{Narration, PageSession};
 use crate::text::labels::full_stop;
 use crate::text::{request, sentences};
 
+/// Maximum number of earlier results. With the latest one, they are as many as the laboratory lists.
+const EARLIER_MAX: usize = REQUESTS_MAX - 1;
+
 /// The content of the line.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct FormStatus {
+    /// The results that the stage has not shown, because a later request had taken their place. Usually empty.
+    pub earlier_results: String,
     /// The state of the latest request, if there is one.
     pub state: Option<RequestState>,
     /// That request and its result, as a sentence.
@@ -36,14 +43,16 @@ pub fn form_status(session: &PageSession) -> FormStatus {
         shows_result: screen.narration != Narration::Story,
         ..FormStatus::default()
     };
+    if screen.narration != Narration::Story {
+        status.earlier_results = earlier_results(analysis);
+    }
     if !screen.is_free_run() {
         return status;
     }
 
     let lost = analysis.lost_writes();
-    // Its client only knows that it "may or may not have been done", which would contradict "not committed".
-    let is_lost = view.state == RequestState::Failed && lost.last() == Some(&latest.request.op);
-    status.shows_result = !is_lost && !fits_visitor_corner(session, &latest.request);
+    status.shows_result =
+        !has_failed_for_good(analysis, &latest) && !fits_visitor_corner(session, &latest.request);
     status.exceptions =
         sentences([request::lost(&lost), request::resent(&analysis.resent_writes())].into_iter().flatten());
     status.shows_exceptions = !has_visitor_corner(session);
@@ -51,4 +60,16 @@ pub fn form_status(session: &PageSession) -> FormStatus {
         status.limit = full_stop(&request::too_many_open());
     }
     status
+}
+
+fn earlier_results(analysis: Analysis) -> String {
+    let mut requests = analysis.overlapped_requests();
+    requests.retain(|request| !has_failed_for_good(analysis, request));
+    requests.truncate(EARLIER_MAX);
+    sentences(requests.into_iter().rev().map(|request| request_view(request).in_plain_words()))
+}
+
+/// The client of such a write only knows that it "may or may not have been done", which would contradict "not committed".
+fn has_failed_for_good(analysis: Analysis, own: &UserRequest) -> bool {
+    matches!(own.request.progress, Progress::Ended(Err(_))) && analysis.is_lost_write(own.number)
 }

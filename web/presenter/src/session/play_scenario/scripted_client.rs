@@ -1,12 +1,14 @@
 //! Keeps the scripted client out of the visitor's way: it stops at their first action, and never overwrites their value.
 
 use mini_raft_core::kv::Op;
+use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Client, Command, EventKind, World};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 
-use super::{CITIES, is_scripted};
+use super::{CITIES, REQUESTS, is_in_script, is_scripted};
 use crate::analysis::requests::SCRIPTED_CLIENT;
+use crate::session::PageSession;
 use crate::t;
 
 /// Longer than a client retries a request.
@@ -16,6 +18,20 @@ const LOOK_AHEAD: Micros = Micros::from_millis(11_000);
 /// requests would pile up, and later overwrite theirs.
 pub(in crate::session) fn stop_client(draft: &mut Timeline) {
     draft.remove_later_steps(is_scripted);
+}
+
+impl PageSession {
+    /// Whether an action has stopped the client by this moment of a branch.
+    pub(crate) fn is_script_stopped(&self, branch: &Timeline, moment: &Run) -> bool {
+        if self.has_run_of_lesson() || !self.run().scenario.steps.iter().any(is_in_script) {
+            return false;
+        }
+        let requests =
+            |steps: &[(Micros, Command)]| steps.iter().filter(|(_, command)| is_scripted(command)).count();
+        let sent = requests(moment.journal());
+        let has_acted = moment.journal().last().is_some_and(|(_, command)| !is_scripted(command));
+        has_acted && sent < REQUESTS && sent == requests(branch.journal())
+    }
 }
 
 /// Returns the moment from which a request of these commands cannot overtake the client's, if that is still to come.

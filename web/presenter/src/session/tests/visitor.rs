@@ -10,7 +10,8 @@ use super::first_minute::{after, watch};
 use super::*;
 use crate::analysis::data::command;
 use crate::analysis::visitor::sending_client;
-use crate::msg::{Selection, is_you};
+use crate::msg::{BranchMsg, Selection, is_you};
+use crate::panels::compare::view::compare_view;
 use crate::panels::inspector::view::{inspector_view, message_details};
 use crate::panels::stage::scene::scene;
 use crate::panels::stage::view::message_view;
@@ -227,4 +228,53 @@ fn a_selected_request_of_the_visitors_second_client_is_from_you() {
     for shown in [card, details, inspector] {
         assert!(shown.contains("\"you\"") && !shown.contains("you2"), "{shown}");
     }
+}
+
+#[test]
+fn a_result_is_shown_although_the_next_request_was_waiting() {
+    let mut session = after(12.0);
+    act(&mut session, ClusterMsg::Request { op: Op::Get { key: "n".into() }, to: None, once: false });
+    act(&mut session, set("n", "1"));
+    assert_eq!(form_status(&session).earlier_results, "");
+    play_until(&mut session, "the second request", |session| session.analysis().user_requests().count() == 2);
+    for wait_ms in [0, 2_000] {
+        run_for(&mut session, wait_ms);
+        assert!(form_status(&session).earlier_results.ends_with("answers that there is no such key."));
+    }
+    act(&mut session, set("n", "2"));
+    assert_eq!(form_status(&session).earlier_results, "");
+}
+
+#[test]
+fn a_write_is_not_taken_for_an_equal_one_that_was_sent_again() {
+    let mut session = after(12.0);
+    let old = leader(&session);
+    for action in [set("n", "1"), set("n", "1"), ClusterMsg::Isolate(old)] {
+        act(&mut session, action);
+    }
+    run_for(&mut session, 8_000);
+    assert_eq!(session.analysis().resent_writes().len(), 1);
+    assert_eq!(people(&session), ["you: “n = 1”; done ✓."]);
+}
+
+#[test]
+fn the_laboratory_says_that_an_action_has_stopped_app() {
+    let mut session = after(0.0);
+    session.update(Msg::SwitchView(PageView::Laboratory));
+    let first_branch = session.run().branches().current().id.0;
+    let app = |session: &PageSession| scene(session).clients[0].sentence();
+    let compared = |session: &PageSession| compare_view(session).expect("it is open").stopped_client;
+    run_for(&mut session, 5_000);
+    session.update(PlaybackMsg::Seek { at_us: 1_800_000 });
+    let follower = (leader(&session) + 1) % 5;
+    act(&mut session, ClusterMsg::Crash(follower));
+    assert!(app(&session).ends_with("then it stops."), "{}", app(&session));
+    run_for(&mut session, 2_000);
+    assert_eq!(app(&session), "app stopped writing at the first action.");
+    session.update(BranchMsg::Compare(Some(Comparison { branch: first_branch, at_ends: false })));
+    assert!(compared(&session).is_some_and(|words| words.starts_with("In A, the client app stopped")));
+
+    session.update(PlaybackMsg::Seek { at_us: 1_790_000 });
+    assert!(!app(&session).contains("stop"));
+    assert_eq!(compared(&session), None);
 }
