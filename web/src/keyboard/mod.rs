@@ -24,6 +24,10 @@ use crate::ui::{focus_by_digit, target_of};
 const CLICK_FOCUSED: &str =
     ":is(button, a, summary, select, input[type=checkbox], input[type=radio], [role=tab])[data-pointed]";
 
+/// Selects the controls into which the user types.
+const TEXT_FIELDS: &str =
+    "input:not([type=range], [type=checkbox], [type=radio]), textarea, [contenteditable]";
+
 /// Handles key presses for as long as the page is open.
 pub fn listen() {
     let shared = use_shared();
@@ -126,7 +130,8 @@ fn find_action(event: &KeyboardEvent, key: &str, shared: SharedViews) -> Option<
         _ => None,
     };
     let nodes = shared.stage.read_untracked().nodes.len() as u32;
-    remote_action.or_else(|| action_of_key(key, nodes, focused_node(event)))
+    let digits = shared.names.read_untracked().digits(nodes);
+    remote_action.or_else(|| action_of_key(key, &digits, focused_node(event)))
 }
 
 /// Whether this is Page Up or Page Down in a run that began by hand. With Ctrl, these keys switch the browser's tabs.
@@ -199,8 +204,7 @@ fn end_black_screen_by_pointer(blank: RwSignal<bool>) {
 
 /// Returns the `Msg` for Ctrl+Z, Ctrl+Shift+Z and Ctrl+Y. `None` in text fields, which have an undo of their own.
 fn undo_or_redo(event: &KeyboardEvent) -> Option<Msg> {
-    let is_in_text_field =
-        target_of(event)?.closest("input:not([type=range]), textarea").ok().flatten().is_some();
+    let is_in_text_field = target_of(event)?.closest(TEXT_FIELDS).ok().flatten().is_some();
     if is_in_text_field || event.alt_key() || !(event.ctrl_key() || event.meta_key()) {
         return None;
     }
@@ -264,11 +268,12 @@ fn is_needed_by_target(event: &KeyboardEvent) -> bool {
     if is_in_menu(event) {
         return matches!(key.as_str(), " " | "Enter");
     }
-    if is_in("input, textarea, select, [contenteditable]") {
+    if is_in(TEXT_FIELDS) || is_in("select") {
         return key != "Escape";
     }
     let presses_button = matches!(key.as_str(), " " | "Enter")
-        && is_in("button, a, summary, [role=button][data-focus=keyboard], [role=tab]");
+        && is_in("button, a, summary, input, [role=button][data-focus=keyboard], [role=tab]");
     let moves_within = navigates && is_in("[role=tablist], [role=grid], [data-scrolls]");
-    presses_button || moves_within
+    let changes_choice = key.starts_with("Arrow") && is_in("input[type=radio]");
+    presses_button || moves_within || changes_choice
 }

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_presenter::text::percent;
+use web_sys::Event;
 
 use super::explained;
 
@@ -60,10 +61,16 @@ pub fn Slider(
 ) -> impl IntoView {
     // The user may be dragging the slider, so the page moves it only if the value belongs to another position.
     let position = Memo::new(move |_| scale.position_of(value.get()));
-    let words = move || scale.text(value.get());
+    // Each change is a step of the run, so only the release makes one. Until then, the words follow the thumb.
+    let dragged = RwSignal::new(None);
+    let words = move || scale.text(dragged.get().unwrap_or_else(|| value.get()));
+    let value_of = move |event: Event| {
+        event_target_value(&event).parse::<u32>().ok().map(|position| scale.value_at(position.into()))
+    };
     let change = move |event| {
-        if let Ok(position) = event_target_value(&event).parse::<u32>() {
-            on_change(scale.value_at(position.into()));
+        dragged.set(None);
+        if let Some(value) = value_of(event) {
+            on_change(value);
         }
     };
     view! {
@@ -76,7 +83,10 @@ pub fn Slider(
                 max=POSITIONS
                 aria-valuetext=words
                 prop:value=move || position.get().to_string()
+                on:input=move |event| dragged.set(value_of(event))
                 on:change=change
+                // A drag that ends where it began is not a change.
+                on:pointerup=move |_| dragged.set(None)
             />
             <output>{words}</output>
         </label>

@@ -48,11 +48,11 @@ impl KeyAction {
 /// The letters of the menus of nodes and messages.
 const LETTERS: &str = "CRPUTLSWIHDKOAJ";
 
-/// Returns the action of a key. `nodes` is the number of nodes, and `focused` the node with the focus.
+/// Returns the action of a key. `digits` has the digit of each node, and `focused` is the node with the focus.
 ///
 /// The session decides what a letter does when it processes the `Msg`, because that depends on the selection. A digit
 /// that was pressed just before may not have changed the selection yet.
-pub fn action_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option<KeyAction> {
+pub fn action_of_key(key: &str, digits: &[u32], focused: Option<u32>) -> Option<KeyAction> {
     match key {
         // A presenter's remote sends `.` to blank the screen, and Page Down and Page Up to change the slide.
         " " | "." => send(Msg::Playback(PlaybackMsg::TogglePlay)),
@@ -75,8 +75,10 @@ pub fn action_of_key(key: &str, nodes: u32, focused: Option<u32>) -> Option<KeyA
         "+" | "=" => Some(KeyAction::Faster(STEPS_OF_A_KEY)),
         "-" => Some(KeyAction::Faster(-STEPS_OF_A_KEY)),
         _ => match key.parse::<u32>() {
-            Ok(node) if node < nodes => send(Msg::Selection(SelectionMsg::Select(Selection::Node(node)))),
-            Ok(_) => None,
+            Ok(digit) => {
+                let node = digits.iter().position(|own| *own == digit)?;
+                send(Msg::Selection(SelectionMsg::Select(Selection::Node(node as u32))))
+            }
             Err(_) => action_of_letter(key.parse::<char>().ok()?.to_ascii_uppercase(), focused),
         },
     }
@@ -108,9 +110,11 @@ pub fn action_of_remote(key: &str) -> Option<KeyAction> {
 mod tests {
     use super::*;
 
+    const DIGITS: [u32; 5] = [0, 1, 2, 3, 4];
+
     #[test]
     fn a_presenters_remote_plays_and_steps() {
-        let msg = |key| action_of_key(key, 5, None);
+        let msg = |key| action_of_key(key, &DIGITS, None);
         assert_eq!(msg("."), Some(KeyAction::Send(Msg::Playback(PlaybackMsg::TogglePlay))));
         assert_eq!(msg("PageDown"), Some(KeyAction::Send(Msg::Playback(PlaybackMsg::StepForward))));
         assert_eq!(msg("PageUp"), Some(KeyAction::Send(Msg::Playback(PlaybackMsg::StepBack))));
@@ -119,19 +123,19 @@ mod tests {
     #[test]
     fn digits_select_only_existing_nodes() {
         assert_eq!(
-            action_of_key("4", 5, None),
+            action_of_key("4", &DIGITS, None),
             Some(KeyAction::Send(Msg::Selection(SelectionMsg::Select(Selection::Node(4)))))
         );
-        assert_eq!(action_of_key("5", 5, None), None);
+        assert_eq!(action_of_key("5", &DIGITS, None), None);
     }
 
     #[test]
     fn shortcuts_use_the_letters_that_the_menus_show() {
         let letter = |key| Some(KeyAction::Send(Msg::MenuKey { key, focused: Some(2) }));
-        assert_eq!(action_of_key("c", 5, Some(2)), letter('C'));
-        assert_eq!(action_of_key("C", 5, Some(2)), letter('C'));
+        assert_eq!(action_of_key("c", &DIGITS, Some(2)), letter('C'));
+        assert_eq!(action_of_key("C", &DIGITS, Some(2)), letter('C'));
         for other in ["Control", "é", "F5"] {
-            assert_eq!(action_of_key(other, 5, Some(2)), None, "{other}");
+            assert_eq!(action_of_key(other, &DIGITS, Some(2)), None, "{other}");
         }
     }
 
@@ -142,7 +146,7 @@ mod tests {
             let letter = overlay.letter();
             assert!(!LETTERS.contains(letter), "{letter}");
             for key in [letter.to_string(), letter.to_ascii_lowercase().to_string()] {
-                assert_eq!(action_of_key(&key, 5, Some(2)), Some(KeyAction::Toggle(overlay)));
+                assert_eq!(action_of_key(&key, &DIGITS, Some(2)), Some(KeyAction::Toggle(overlay)));
             }
         }
     }

@@ -68,6 +68,19 @@ impl Names {
         }
     }
 
+    /// Returns the digit that selects each of so many nodes: the last one in its name. If those do not tell the nodes
+    /// apart, the nodes are counted from 1.
+    pub fn digits(&self, count: u32) -> Vec<u32> {
+        let mut digits = Vec::new();
+        for node in 0..count {
+            match self.node(node).chars().rev().find_map(|letter| letter.to_digit(10)) {
+                Some(digit) if !digits.contains(&digit) => digits.push(digit),
+                _ => return (1..=count).collect(),
+            }
+        }
+        digits
+    }
+
     /// Returns the words of a request or of its answer, after its number if the run shows that.
     pub(crate) fn request(&self, number: u64, words: String) -> String {
         if self.has_request_numbers { numbered(number, &words) } else { words }
@@ -107,6 +120,17 @@ fn is_right_to_left(letter: char) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_server_has_the_digit_of_its_name_or_else_of_its_position() {
+        let digits = |names: [&str; 2]| {
+            Names { of_log: Some(names.map(str::to_owned).into()), ..Names::default() }.digits(2)
+        };
+        assert_eq!(Names::default().digits(2), [0, 1]);
+        assert_eq!(digits(["S3", "S1"]), [3, 1]);
+        assert_eq!(digits(["Ann", "Bo"]), [1, 2]);
+        assert_eq!(digits(["a:7000", "b:7000"]), [1, 2]);
+    }
 
     #[test]
     fn a_server_of_a_log_keeps_its_name_or_the_end_of_it() {

@@ -146,7 +146,7 @@ pub const KEYS: &[(&[&str], Phrase)] = &[
     (&["→", "Page Down"], phrase!("step forward: to the next thing that happens; by hand, to the next move")),
     (&["←", "Page Up"], phrase!("step back")),
     (&["+", "-"], phrase!("faster; slower")),
-    (&["0", "…", "8"], phrase!("select this server, and open its menu")),
+    (&["0", "…", "9"], phrase!("select the server with this number, and open its menu")),
     (&["C", "R"], phrase!("crash or restart the selected server, or the one that has the focus")),
     // Translators: "it" is the selected server, here and in the next keys.
     (&["P", "U"], phrase!("pause or resume it")),
