@@ -188,7 +188,7 @@ liveTest("The dashboard counts the writes of other clients, and the tab Data sho
     await fetch(`${urls[name]}/v1/kv/port`, { method: "PUT", body: `Kristiansand harbour ${count}` });
   }
   await page.getByRole("tab", { name: "Dashboard" }).click();
-  await page.getByText("30 in all, from all clients").waitFor();
+  await page.getByText(/30 in \d+ s, from all clients/).waitFor();
   await page.getByText("Avg latency, this tab").waitFor();
   await page.getByRole("tab", { name: "Data" }).click();
   const value = page.locator(`.state-table [data-kv="${name}:port"] span`);

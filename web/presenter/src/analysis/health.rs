@@ -1,7 +1,7 @@
 //! The states of a cluster, summed up in one verdict.
 
 use mini_raft_core::raft::NodeId;
-use mini_raft_sim::servers::reaches;
+use mini_raft_sim::servers::{are_connected, groups, reaches};
 
 use super::Analysis;
 use super::election::SlowNetwork;
@@ -32,6 +32,17 @@ impl Analysis<'_> {
             _ => state.is_deadlock().then_some(Health::NoMajority),
         });
         verdict.unwrap_or(Health::NoLeader)
+    }
+
+    /// Whether broken links keep a server from the leader of a majority, or without such a leader, from most servers.
+    pub(crate) fn is_cut_off(self, id: NodeId) -> bool {
+        let world = self.world;
+        match working_leader(world) {
+            Some(leader) => !are_connected(world, leader.id(), id),
+            None => groups(world)
+                .iter()
+                .any(|group| group.contains(&id) && 2 * group.len() <= world.machines().len()),
+        }
     }
 
     fn reaches_all_voters(self, leader: NodeId) -> bool {

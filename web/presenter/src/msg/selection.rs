@@ -22,6 +22,8 @@ pub enum SelectionMsg {
     },
     /// Moves to the next or the previous event of the filtered list, and selects it.
     StepEvent(Direction),
+    /// Moves to the next event that begins or ends an arrow or a bar of the diagram, and selects it.
+    NextInDiagram,
 }
 
 /// The object that the inspector shows.

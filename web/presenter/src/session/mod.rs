@@ -285,6 +285,10 @@ impl PageSession {
             }
 
             Msg::Playback(msg) => player.update(msg),
+            Msg::Selection(msg @ SelectionMsg::NextInDiagram) => {
+                self.selection.update(msg, player, self.view_options.event_filter);
+                self.keep_present_in_diagram();
+            }
             Msg::Selection(msg) => self.selection.update(msg, player, self.view_options.event_filter),
             Msg::Cluster(msg) => {
                 self.change_cluster(&msg);
@@ -293,7 +297,7 @@ impl PageSession {
             Msg::Branch(msg) => self.branching.update(msg, player),
             Msg::ByHand(msg) => self.update_by_hand(msg),
             Msg::Library(msg) => self.library.update(msg, player),
-            Msg::View(msg) => self.view_options.update(msg),
+            Msg::View(msg) => self.view_options.update(msg, &player.run),
             Msg::Course(msg) => self.course.update(msg, player, outbox),
             Msg::Counterexample(msg) => {
                 let outcome = self.counterexamples.update(msg, player, outbox);
@@ -345,7 +349,9 @@ impl PageSession {
         let Some(open) = self.course.lesson_of(self.run()) else { return false };
         match msg {
             Msg::Playback(Play | TogglePlay | StepForward | RunTo { .. } | SkipAhead)
-            | Msg::Selection(SelectionMsg::StepEvent(Direction::Next)) => open.attempt.waits_for_answer(),
+            | Msg::Selection(SelectionMsg::StepEvent(Direction::Next) | SelectionMsg::NextInDiagram) => {
+                open.attempt.waits_for_answer()
+            }
             Msg::Selection(SelectionMsg::Follow(Follow::Cause | Follow::Field(_)))
             | Msg::Odds(OddsMsg::Start) => open.attempt.is_unanswered(),
             _ => false,
@@ -395,6 +401,7 @@ impl PageSession {
         }
         if changes.moved {
             self.course.on_move(&mut self.player);
+            self.view_options.on_move(&self.player);
         }
         let is_log = self.message_log().is_some();
         if changes.moved && is_log {

@@ -1,6 +1,6 @@
 //! What the panels show of the run: their windows, their filter, and the delay that the user has typed.
 
-use super::{ActiveRun, play_scenario};
+use super::{ActiveRun, Player, play_scenario};
 use crate::msg::{DiagramWindow, EventFilter, ViewMsg};
 
 /// The time that the diagram shows of Play's scenario, whose messages are slow, in microseconds.
@@ -14,6 +14,8 @@ pub struct ViewOptions {
     pub diagram_window: DiagramWindow,
     /// The time span that the timeline shows, in microseconds. `None` shows the whole run.
     pub timeline_window: Option<(u64, u64)>,
+    /// Whether that span moves to keep the present in view. It does not while the user looks at another part of the run.
+    pub(crate) timeline_follows: bool,
     /// The filter of the list of events.
     pub event_filter: EventFilter,
     /// The delay for messages that the user delays, in milliseconds.
@@ -27,6 +29,7 @@ impl Default for ViewOptions {
         ViewOptions {
             diagram_window: DiagramWindow::default(),
             timeline_window: None,
+            timeline_follows: true,
             event_filter: EventFilter::default(),
             delay_ms: DELAY_MS_DEFAULT,
             finding: 0,
@@ -35,13 +38,30 @@ impl Default for ViewOptions {
 }
 
 impl ViewOptions {
-    pub(super) fn update(&mut self, msg: ViewMsg) {
+    pub(super) fn update(&mut self, msg: ViewMsg, run: &ActiveRun) {
         match msg {
             ViewMsg::DiagramWindow(window) => self.diagram_window = window,
-            ViewMsg::TimelineWindow(window) => self.timeline_window = Some(window),
+            ViewMsg::TimelineWindow(window) => {
+                self.timeline_window = Some(window);
+                self.timeline_follows = self.has_present_on_timeline(run);
+            }
             ViewMsg::FilterEvents(filter) => self.event_filter = filter,
             ViewMsg::DelayBy(ms) => self.delay_ms = ms,
         }
+    }
+
+    /// Adapts the options to another moment of the run.
+    pub(super) fn on_move(&mut self, player: &Player) {
+        let node_count = player.run.world().machines().len();
+        self.event_filter.node.take_if(|node| *node as usize >= node_count);
+        // In a paused run, the user has made this move, and wants to see where it leads.
+        if !player.is_playing() || self.has_present_on_timeline(&player.run) {
+            self.timeline_follows = true;
+        }
+    }
+
+    fn has_present_on_timeline(&self, run: &ActiveRun) -> bool {
+        self.timeline_window.is_none_or(|(from_us, to_us)| (from_us..=to_us).contains(&run.now().0))
     }
 
     /// Forgets the nodes and the moments of the old run.

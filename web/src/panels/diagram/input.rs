@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use mini_raft_presenter::graphics::plane::Point;
 use mini_raft_presenter::history::diagram_data::EventTime;
 use mini_raft_presenter::msg::{DiagramWindow, SelectionMsg, ViewMsg};
-use mini_raft_presenter::panels::diagram::hit_test::{Hit, hit, neighbour, selected};
+use mini_raft_presenter::panels::diagram::hit_test::{Hit, hit, previous, selected};
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::DiagramState;
@@ -107,9 +107,9 @@ impl DiagramState {
             "-" => self.zoom_out(),
             "Home" => self.show_until(0.0),
             "End" => self.follow(),
-            key @ ("ArrowLeft" | "ArrowRight") => {
-                let is_forward = key == "ArrowRight";
-                if let Some(moment) = neighbour(&self.view.read(), is_forward) {
+            "ArrowRight" => self.dispatcher.send(SelectionMsg::NextInDiagram),
+            "ArrowLeft" => {
+                if let Some(moment) = previous(&self.view.read()) {
                     self.jump(moment);
                 }
             }

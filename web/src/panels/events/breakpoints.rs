@@ -5,7 +5,7 @@ use mini_raft_presenter::msg::{BreakCondition, Breakpoint, PlaybackMsg};
 use mini_raft_presenter::text::breakpoints::{WHEN, label};
 
 use super::NodeOptions;
-use crate::state::use_dispatcher;
+use crate::state::{effect, use_dispatcher, use_shared};
 use crate::ui::{For, named};
 
 /// The list of break-points, which is closed at first.
@@ -61,6 +61,13 @@ fn Add(points: Signal<Vec<Breakpoint>>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let when = RwSignal::new(BreakCondition::Leads);
     let node = RwSignal::new(None::<u32>);
+    let stage = use_shared().stage;
+    effect(move || {
+        // Undo or another run may take the chosen node away.
+        if node.get().is_some_and(|chosen| chosen as usize >= stage.read().nodes.len()) {
+            node.set(None);
+        }
+    });
     let choose_when = move |event| {
         let position: usize = event_target_value(&event).parse().unwrap_or(0);
         when.set(WHEN[position].0);

@@ -83,24 +83,18 @@ impl TimelineState {
         TimeAxis::new(&self.view.read(), self.width.get())
     }
 
-    /// Moves the view by this many pixels, as long as the present stays in it.
+    /// Moves the view by this many pixels, but not beyond the end of the run.
     fn pan(self, px: f64) {
         let view = self.view.read_untracked();
         let span = view.to_us - view.from_us;
         let later = px * span as f64 / self.width.get_untracked();
-        let now_us = self.now_us.get_untracked();
-        let from_us = ((view.from_us as f64 + later) as u64).clamp(now_us.saturating_sub(span), now_us);
+        let from_us = ((view.from_us as f64 + later) as u64).min(view.end_us.max(view.from_us));
         self.dispatcher.send(ViewMsg::TimelineWindow((from_us, from_us + span)));
     }
 
     /// Zooms around this moment. A factor above 1 shows more time.
     fn zoom(self, factor: f64, around_us: u64) {
-        let view = self.view.read_untracked();
-        let around = around_us.min(view.end_us) as f64;
-        let from = view.from_us as f64;
-        let to = view.to_us as f64;
-        let left = (around - (around - from) * factor).max(0.0);
-        let window = (left as u64, (left + (to - from) * factor) as u64);
+        let window = self.view.read_untracked().zoomed(factor, around_us);
         self.dispatcher.send(ViewMsg::TimelineWindow(window));
     }
 }

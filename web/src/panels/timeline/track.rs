@@ -114,7 +114,9 @@ fn Drawing(state: TimelineState) -> impl IntoView {
     };
     let now = move || {
         let x = state.axis().x(now_us.get());
-        if !is_laboratory() {
+        if view.read().hides_present {
+            String::new()
+        } else if !is_laboratory() {
             format!("M{x:.1} 15V37")
         } else {
             // A longer line, with a round handle at its lower end.

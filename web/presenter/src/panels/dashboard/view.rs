@@ -1,6 +1,7 @@
 //! The view of the dashboard.
 
 use mini_raft_core::metrics::{MetricsView, SecondView};
+use mini_raft_core::raft::NodeId;
 use mini_raft_core::time::Micros;
 
 use crate::analysis::Analysis;
@@ -37,7 +38,7 @@ pub struct Overview {
     pub without_vote: usize,
     /// Running candidates and pre-candidates.
     pub candidates: usize,
-    /// Crashed and paused nodes.
+    /// Nodes that are crashed, paused or cut off. One that is cut off also counts in its role.
     pub unreachable: usize,
     /// The highest term of any node.
     pub term: u64,
@@ -110,7 +111,11 @@ pub struct MetricRow {
 pub fn metrics(session: &PageSession) -> MetricsTable {
     let metrics = session.run().present().metrics().view(session.world().now());
     let rows = if session.live.is_watched() { live_rows(session, &metrics) } else { metric_rows(&metrics) };
-    MetricsTable { window: format!("last {} s", metrics.window.0.div_ceil(1_000_000)), rows }
+    MetricsTable { window: format!("last {}", measured_time(&metrics)), rows }
+}
+
+fn measured_time(metrics: &MetricsView) -> String {
+    format!("{} s", metrics.window.0.div_ceil(SECOND.0))
 }
 
 /// Returns the metrics of a real cluster. The page sees the writes of all clients in the log, but it sees reads, failures
@@ -136,7 +141,7 @@ fn writes_row(session: &PageSession, metrics: &MetricsView) -> MetricRow {
     MetricRow {
         name: "Writes/sec",
         value: format!("{per_second:.1}"),
-        note: format!("{} in all, from all clients", text::count(writes)),
+        note: format!("{} in {}, from all clients", text::count(writes), measured_time(metrics)),
         bar: None,
         spark: sparkline(&metrics.seconds, |second| {
             session.live.writes_between(second.start, second.start + SECOND) as f64
@@ -153,7 +158,7 @@ pub(super) fn metric_rows(metrics: &MetricsView) -> Vec<MetricRow> {
             name: OPERATIONS,
             value: format!("{:.1}", metrics.operations_per_second),
             note: match metrics.failures {
-                0 => format!("{} in all", text::count(metrics.operations)),
+                0 => format!("{} in {}", text::count(metrics.operations), measured_time(metrics)),
                 failures => format!("{} failed", text::count(failures)),
             },
             bar: Some(fraction(metrics.operations_per_second, busiest as f64)),
@@ -246,7 +251,11 @@ pub fn overview(analysis: Analysis) -> Overview {
             NodeState::Candidate | NodeState::PreCandidate => overview.candidates += 1,
             NodeState::Down | NodeState::Unheard | NodeState::Paused | NodeState::Silent => {
                 overview.unreachable += 1;
+                continue;
             }
+        }
+        if analysis.is_cut_off(NodeId(view.node)) {
+            overview.unreachable += 1;
         }
     }
     overview
@@ -262,7 +271,6 @@ fn node_row(view: &NodeView) -> NodeRow {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::NodeId;
     use mini_raft_core::sim::{Command, Setup, Target};
 
     use super::*;
@@ -354,6 +362,18 @@ mod tests {
     }
 
     #[test]
+    fn an_isolated_server_is_unreachable_and_counts_once() {
+        for offset in [0, 1] {
+            let (mut sample, leader) = TestRun::with_leader();
+            let isolated = NodeId((leader.0 + offset) % 5);
+            sample.isolate(isolated);
+            assert_eq!(overview(sample.analysis()).unreachable, 1);
+            sample.crash(isolated);
+            assert_eq!(overview(sample.analysis()).unreachable, 1);
+        }
+    }
+
+    #[test]
     fn the_last_minute_shows_five_metrics() {
         let seconds = [0, 10, 5, 1].map(|operations| SecondView { operations, ..SecondView::default() });
         let rows = metric_rows(&MetricsView {
@@ -380,6 +400,7 @@ mod tests {
                 ("RPC success rate", "99.8 %"),
             ]
         );
+        assert_eq!(rows[0].note, "15 in 3 s");
         assert_eq!(rows[0].bar, Some(0.5));
         assert_eq!(rows[0].spark, "0.0,19.0 50.0,1.0 100.0,10.0");
         assert_eq!(rows[2].spark, "", "nothing to draw of nothing");

@@ -1,4 +1,4 @@
-//! Finds the item under the pointer, and the neighbours of the selected item.
+//! Finds the item under the pointer, and the one before the selected item.
 
 use super::layout::DiagramLayout;
 use super::paths::ends;
@@ -65,16 +65,12 @@ pub fn selected(view: &DiagramView, layout: &DiagramLayout) -> Option<Hit> {
     Some(of_call(call, view, layout))
 }
 
-/// Returns the moment of the next arrow or bar after the selected event, or of the previous one. Without a selected
-/// event, returns the last one in view.
-pub fn neighbour(view: &DiagramView, forward: bool) -> Option<EventTime> {
+/// Returns the moment of the last arrow or bar before the selected event, or else of the last one in view. The diagram
+/// ends at the present, so only the session can find a later one.
+pub fn previous(view: &DiagramView) -> Option<EventTime> {
     let moments = view.arrows.iter().map(Arrow::moment).chain(view.calls.iter().map(Call::moment));
-    let number = |moment: &EventTime| moment.event;
-    match view.causes.event {
-        Some(here) if forward => moments.filter(|moment| moment.event > here).min_by_key(number),
-        Some(here) => moments.filter(|moment| moment.event < here).max_by_key(number),
-        None => moments.max_by_key(number),
-    }
+    let earlier = moments.filter(|moment| view.causes.event.is_none_or(|here| moment.event < here));
+    earlier.max_by_key(|moment| moment.event)
 }
 
 fn of_arrow(arrow: &Arrow, view: &DiagramView, layout: &DiagramLayout) -> Hit {
@@ -127,14 +123,10 @@ mod tests {
     #[test]
     fn arrows_are_visited_in_the_order_of_events() {
         let (mut view, layout) = view();
-        let last = neighbour(&view, false).expect("the last one");
+        let last = previous(&view).expect("the last one");
         view.causes.event = Some(last.event);
         assert!(selected(&view, &layout).is_some());
-        let before = neighbour(&view, false).expect("one before");
+        let before = previous(&view).expect("one before");
         assert!(before.event < last.event);
-        view.causes.event = Some(before.event);
-        assert_eq!(neighbour(&view, true), Some(last));
-        view.causes.event = Some(last.event);
-        assert_eq!(neighbour(&view, true), None);
     }
 }

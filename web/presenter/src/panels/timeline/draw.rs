@@ -87,7 +87,7 @@ pub fn paths(view: &TimelineView, width: f64) -> Vec<PathView> {
         paths.push(PathView { mark: Some(look), ..path(look, d) });
     }
     for own in std::iter::once(None).chain((0..HUES).map(Some)) {
-        let of_hue = view.leaderships.iter().filter(|leadership| hue(leadership.term) == own);
+        let of_hue = view.leaderships_in_view().filter(|leadership| hue(leadership.term) == own);
         let d = of_hue.map(|leadership| bar(leadership, axis)).collect();
         paths.push(PathView { hue: own, ..path("reign", d) });
     }
@@ -134,7 +134,7 @@ pub fn leader_labels(view: &TimelineView, width: f64) -> Vec<Label> {
     let axis = TimeAxis::new(view, width);
     // Translators: on a bar of the timeline, for the time in which this server leads.
     let mut labels = leadership_labels(view, axis, |node, _| [tr!("{node} as leader"), node.to_owned()]);
-    let Some(last) = view.leaderships.last() else { return labels };
+    let Some(last) = view.leaderships_in_view().last() else { return labels };
     let has_ended = last.to_us < view.end_us.min(view.to_us) && view.gaps.is_empty();
     let (at_us, hue, text) = if has_ended {
         // A paused or superseded leader may still wear its crown.
@@ -169,7 +169,7 @@ fn gaps(view: &TimelineView, axis: TimeAxis) -> String {
     let mut free_from = view.from_us;
     let y = (LEADERSHIP_TOP + LEADERSHIP_BOTTOM) / 2.0;
     let end = view.end_us.min(view.to_us);
-    let leaderships = view.leaderships.iter().map(|leadership| (leadership.from_us, leadership.to_us));
+    let leaderships = view.leaderships_in_view().map(|leadership| (leadership.from_us, leadership.to_us));
     // The periods without a line, in order. An empty one at the end closes the last line.
     let mut periods: Vec<(u64, u64)> = leaderships.chain([(end, end)]).collect();
     for missed in &view.gaps {
@@ -220,7 +220,7 @@ fn tick(mark: &TimelineMark, axis: TimeAxis) -> String {
 /// Labels each leadership with the first of its `words`, for its node and term, that fits.
 fn leadership_labels(view: &TimelineView, axis: TimeAxis, words: fn(&str, u64) -> [String; 2]) -> Vec<Label> {
     let mut labels = Vec::new();
-    for leadership in &view.leaderships {
+    for leadership in view.leaderships_in_view() {
         let x = axis.x(leadership.from_us) + LABEL_LEFT_MARGIN_PX;
         let room = axis.x(leadership.to_us) - x - LABEL_RIGHT_MARGIN_PX;
         let texts = words(&view.names.node(leadership.node), leadership.term);

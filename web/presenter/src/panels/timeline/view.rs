@@ -30,8 +30,11 @@ pub struct TimelineView {
     pub to_us: u64,
     /// Whether the whole run is in view.
     pub is_whole: bool,
+    /// Whether the user has moved the view away from the present.
+    pub hides_present: bool,
     /// The end of the known part of the present branch.
     pub end_us: u64,
+    /// All leaderships of the branch, because the present may be out of view.
     pub(super) leaderships: Vec<LeadershipView>,
     /// The periods of a real cluster that the page missed, from start to end in microseconds.
     pub(super) gaps: Vec<(u64, u64)>,
@@ -84,6 +87,22 @@ impl TimelineView {
             .then_some((leadership.node, leadership.term))
     }
 
+    pub(super) fn leaderships_in_view(&self) -> impl Iterator<Item = &LeadershipView> {
+        self.leaderships
+            .iter()
+            .filter(|leadership| leadership.from_us <= self.to_us && leadership.to_us >= self.from_us)
+    }
+
+    /// Returns a span that is `factor` times as long as the one in view, in which this moment keeps its place.
+    pub fn zoomed(&self, factor: f64, around_us: u64) -> (u64, u64) {
+        let old_span = (self.to_us - self.from_us) as f64;
+        let span = (old_span * factor).max(SPAN_US_MIN as f64);
+        let around = around_us.clamp(self.from_us, self.to_us) as f64;
+        let part = (around - self.from_us as f64) / old_span;
+        let from = (around - part * span).max(0.0);
+        (from as u64, (from + span) as u64)
+    }
+
     /// Returns all branches except the present one.
     pub fn others(&self) -> impl Iterator<Item = &BranchView> {
         self.branches.iter().filter(|branch| !branch.is_present)
@@ -97,9 +116,11 @@ pub fn timeline(session: &PageSession) -> TimelineView {
     let ends = branches.others().map(|(_, other)| other.end()).chain([present.end()]);
     let whole_us = whole(ends.max().unwrap_or_default().0, least_us(session));
     let now_us = session.world().now().0;
-    let (from_us, to_us) = span(session.view_options.timeline_window, whole_us, now_us);
+    let followed_us = session.view_options.timeline_follows.then_some(now_us);
+    let (from_us, to_us) = span(session.view_options.timeline_window, whole_us, followed_us);
     TimelineView {
         is_whole: (from_us, to_us) == (0, whole_us),
+        hides_present: !(from_us..=to_us).contains(&now_us),
         branches: branch_views(branches),
         names: session.names(),
         can_undo: branches.can_undo() || session.player.undo_leaves_run() || session.refused_move().is_some(),
@@ -116,8 +137,8 @@ fn least_us(session: &PageSession) -> u64 {
     last.map_or(WHOLE_US_MIN, |last| (last + last / 2).min(WHOLE_US_MIN))
 }
 
-/// Returns a view with the leaderships, marks and commits between two moments. The caller adds the other fields. `end`
-/// is the end of the branch, and so of a leadership that still lasts.
+/// Returns a view with the leaderships, and the marks and commits between two moments. The caller adds the other
+/// fields. `end` is the end of the branch, and so of a leadership that still lasts.
 pub(super) fn timeline_of(
     summary: &TimelineSummary,
     (from_us, to_us): (u64, u64),
@@ -140,9 +161,7 @@ pub(super) fn timeline_of(
         from_us,
         to_us,
         end_us: end.0,
-        leaderships: leaderships
-            .filter(|leadership| leadership.from_us <= to_us && leadership.to_us >= from_us)
-            .collect(),
+        leaderships: leaderships.collect(),
         marks: summary
             .marks()
             .iter()
@@ -154,17 +173,18 @@ pub(super) fn timeline_of(
     }
 }
 
-/// Returns the span in view: the requested one, moved if necessary to contain the present, or the whole run.
-fn span(window: Option<(u64, u64)>, whole_us: u64, now_us: u64) -> (u64, u64) {
+/// Returns the span in view: the requested one, moved if necessary to contain the followed moment, or the whole run.
+fn span(window: Option<(u64, u64)>, whole_us: u64, followed_us: Option<u64>) -> (u64, u64) {
     let Some((from_us, to_us)) = window else { return (0, whole_us) };
     let span = to_us.saturating_sub(from_us).max(SPAN_US_MIN);
     if span >= whole_us {
         return (0, whole_us);
     }
-    let from_us = if (from_us..=from_us + span).contains(&now_us) {
-        from_us
-    } else {
-        now_us.saturating_sub((span as f64 * PRESENT_AT) as u64)
+    let from_us = match followed_us {
+        Some(at_us) if !(from_us..=from_us + span).contains(&at_us) => {
+            at_us.saturating_sub((span as f64 * PRESENT_AT) as u64)
+        }
+        _ => from_us,
     };
     (from_us, from_us + span)
 }
@@ -230,13 +250,17 @@ mod tests {
     }
 
     #[test]
-    fn the_present_is_always_in_view() {
-        assert_eq!(span(None, 9_000_000, 5), (0, 9_000_000));
-        assert_eq!(span(Some((2_000_000, 3_000_000)), 9_000_000, 2_500_000), (2_000_000, 3_000_000));
-        assert_eq!(span(Some((2_000_000, 3_000_000)), 9_000_000, 4_000_000), (3_200_000, 4_200_000));
-        assert_eq!(span(Some((2_000_000, 3_000_000)), 9_000_000, 100_000), (0, 1_000_000));
-        assert_eq!(span(Some((0, 80_000_000)), 9_000_000, 1), (0, 9_000_000), "never more than the whole");
-        assert_eq!(span(Some((5, 5)), 9_000_000, 5), (5, 5 + SPAN_US_MIN));
+    fn a_followed_moment_is_always_in_view() {
+        assert_eq!(span(None, 9_000_000, Some(5)), (0, 9_000_000));
+        assert_eq!(span(Some((2_000_000, 3_000_000)), 9_000_000, Some(2_500_000)), (2_000_000, 3_000_000));
+        assert_eq!(span(Some((2_000_000, 3_000_000)), 9_000_000, Some(4_000_000)), (3_200_000, 4_200_000));
+        assert_eq!(span(Some((2_000_000, 3_000_000)), 9_000_000, Some(100_000)), (0, 1_000_000));
+        assert_eq!(
+            span(Some((0, 80_000_000)), 9_000_000, Some(1)),
+            (0, 9_000_000),
+            "never more than the whole"
+        );
+        assert_eq!(span(Some((5, 5)), 9_000_000, Some(5)), (5, 5 + SPAN_US_MIN));
     }
 
     #[test]
@@ -257,7 +281,7 @@ mod tests {
         assert!(view.commits[COLUMNS / 2 + 2..].iter().all(|count| *count == 0), "nothing after the end");
         assert!(view.commits.iter().sum::<u32>() > 0);
         let part = timeline_of(&summary(&sample), (elected_at.0, end.0), end);
-        assert_eq!(part.leaderships.len(), 1);
+        assert_eq!(part.leaderships_in_view().count(), 1);
         assert!(part.marks.iter().all(|mark| mark.kind != TimelineMarkKind::Crash));
     }
 }

@@ -87,7 +87,7 @@ impl PageSession {
         true
     }
 
-    /// Lets the diagram follow the present again, once that has left the part with the proof.
+    /// Lets the diagram follow the present again, once that has left the part in view, such as that with the proof.
     pub(super) fn keep_present_in_diagram(&mut self) {
         let now_us = self.player.run.now().0;
         let window = &mut self.view_options.diagram_window;

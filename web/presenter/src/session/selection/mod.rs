@@ -74,6 +74,9 @@ impl SelectionState {
                 self.extend_trail(Selection::Event(event));
                 self.select(Selection::Event(event), player);
             }
+            SelectionMsg::NextInDiagram => {
+                self.step_to(Direction::Next, player, is_end_of_arrow_or_bar);
+            }
             SelectionMsg::StepEvent(direction) => {
                 let event = self.step_to(direction, player, |event| is_listed(event, filter));
                 if let Some(event) = event.and_then(|event| player.run.past().event(event)) {
@@ -93,6 +96,7 @@ impl SelectionState {
             self.trail.clear();
         }
         if changes.moved {
+            self.forget_vanished_server(player);
             self.forget_vanished_message(player);
         }
         if let Some(event) = changes.stopped_at {
@@ -174,6 +178,17 @@ impl SelectionState {
             player.seek(later.at);
         }
         self.select(selection, player);
+    }
+
+    fn forget_vanished_server(&mut self, player: &mut Player) {
+        let highest = match self.current {
+            Selection::Node(node) | Selection::Entry { node, .. } => node,
+            Selection::Link { from, to } => from.max(to),
+            _ => return,
+        };
+        if player.run.world().machine(NodeId(highest)).is_none() {
+            self.select(Selection::Nothing, player);
+        }
     }
 
     fn forget_vanished_message(&mut self, player: &mut Player) {
@@ -308,4 +323,9 @@ fn is_turning_point(event: &Event) -> bool {
             | EventKind::Restart { .. }
             | EventKind::Violation(_)
     )
+}
+
+fn is_end_of_arrow_or_bar(event: &Event) -> bool {
+    use EventKind::{Deliver, Drop, Invoke, Return, Send};
+    matches!(event.kind, Send { .. } | Deliver { .. } | Drop { .. } | Invoke { .. } | Return { .. })
 }

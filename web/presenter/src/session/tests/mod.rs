@@ -39,6 +39,7 @@ mod teacher;
 mod time_travel;
 mod typed_logs;
 mod undo;
+mod view_options;
 mod views;
 mod visitor;
 

@@ -142,6 +142,7 @@ impl Draw<'_> {
             3 * SelectionMsg::Select(_) => SelectionMsg::Select(self.pick(&selections)),
             2 * SelectionMsg::Follow(_) => SelectionMsg::Follow(self.pick(&follows)),
             1 * SelectionMsg::StepMessage(_) => SelectionMsg::StepMessage(self.direction()),
+            1 * SelectionMsg::NextInDiagram => SelectionMsg::NextInDiagram,
             1 * SelectionMsg::CloseMenu => SelectionMsg::CloseMenu,
             1 * SelectionMsg::JumpToEvent { .. } => SelectionMsg::JumpToEvent { at_us, event },
             1 * SelectionMsg::StepEvent(_) => SelectionMsg::StepEvent(self.direction()),
