@@ -125,10 +125,10 @@ pub fn RequestForm() -> impl IntoView {
     let shared = use_shared();
     let view = use_run().view(Refresh::Text, state_view);
     let status = use_run().view(Refresh::Text, form_status);
+    let earlier_results = Memo::new(move |_| status.read().earlier_results.clone());
     let answer = move || {
         view! {
             <p class="request-answer" data-state=move || status.read().state.map(RequestState::name)>
-                <span>{move || sentence(&status.read().earlier_results)} " "</span>
                 <span class:for-screen-readers=move || !status.read().shows_result>{move || sentence(&status.read().result)} " "</span>
                 <span class="request-exceptions" aria-live="polite"><Exceptions status/></span>
             </p>
@@ -144,6 +144,7 @@ pub fn RequestForm() -> impl IntoView {
                 <InEnglish><Requests view=use_run().view(Refresh::Text, state_view).into()/></InEnglish>
                 <p aria-live="polite"><Exceptions status/></p>
             </Show>
+            <p>{move || sentence(earlier_results.get())}</p>
         </div>
     }
 }

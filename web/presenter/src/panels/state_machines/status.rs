@@ -1,6 +1,6 @@
 //! The line below the form. It says about the user's requests only what the stage and the logs do not show.
 
-use super::view::{REQUESTS_MAX, RequestState, request_view};
+use super::view::{RequestState, request_view};
 use crate::analysis::Analysis;
 use crate::analysis::requests::{Progress, UserRequest};
 use crate::analysis::visitor::is_at_limit;
@@ -9,8 +9,8 @@ use crate::session::{Narration, PageSession};
 use crate::text::labels::full_stop;
 use crate::text::{request, sentences};
 
-/// Maximum number of earlier results. With the latest one, they are as many as the laboratory lists.
-const EARLIER_MAX: usize = REQUESTS_MAX - 1;
+/// Maximum number of earlier results. More would push the form over the logs.
+const EARLIER_MAX: usize = 3;
 
 /// The content of the line.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -13,7 +13,7 @@ use crate::{text, tr};
 /// Maximum number of visible keys. The others are counted.
 pub(super) const KEYS_MAX: usize = 60;
 /// Maximum number of visible requests. The newest come first.
-pub(super) const REQUESTS_MAX: usize = 4;
+const REQUESTS_MAX: usize = 4;
 
 /// The state machines side by side, and the user's requests.
 #[derive(Clone, Debug, Default, PartialEq)]
