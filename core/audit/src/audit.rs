@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 
 use mini_raft_sim::text::from_utf8;
 
+use crate::clock::Clock;
+use crate::coverage::Coverage;
 use crate::history::{EventKind, History};
 use crate::message::Message;
 use crate::read::{
     Answer, BLANK, Decoded, Guesses, Header, Json, Lines, Link, Mapping, Operation, ReadError, Record,
-    SendRecord, decode, printable,
+    SeenFields, SendRecord, decode, printable,
 };
 use crate::report::{Finding, Report};
 use crate::rules::{At, Gap, Judge, Route};
@@ -29,6 +31,7 @@ const FIRST_US_MAX: u64 = 60_000_000;
 pub struct Audit {
     mapping: Mapping,
     guesses: Guesses,
+    seen: SeenFields,
     /// The first message that needs a mapping, and why. The rest of the log is read only to propose a whole one.
     first_unreadable: Option<(u64, String)>,
     unread: Lines,
@@ -42,8 +45,8 @@ pub struct Audit {
     /// The position of each server and client in the judge's names, and of each id in its messages.
     positions: BTreeMap<String, usize>,
     ids: BTreeMap<i64, usize>,
-    /// The first message between servers that is of no known kind, with its type.
-    first_unknown: Option<(u64, String)>,
+    clock: Clock,
+    coverage: Coverage,
     history: Option<History>,
     failure: Option<ReadError>,
 }
@@ -54,6 +57,7 @@ impl Audit {
         Audit {
             mapping,
             guesses: Guesses::default(),
+            seen: SeenFields::default(),
             first_unreadable: None,
             unread: Lines::default(),
             bytes: 0,
@@ -62,7 +66,8 @@ impl Audit {
             judge: Judge::new(0, false),
             positions: BTreeMap::new(),
             ids: BTreeMap::new(),
-            first_unknown: None,
+            clock: Clock::default(),
+            coverage: Coverage::default(),
             history: None,
             failure: None,
         }
@@ -91,7 +96,8 @@ impl Audit {
         let is_guessed = self.guesses.unconfirmed().is_some();
         self.judge.findings().filter(move |finding| {
             let rests_on_guess = is_guessed && Gap::Guess.hides_finding(finding);
-            !self.needs_mapping() && !rests_on_guess
+            let rests_on_zero = self.seen.gaps().any(|(gap, ..)| gap.hides_finding(finding));
+            !self.needs_mapping() && !rests_on_guess && !rests_on_zero
         })
     }
 
@@ -109,7 +115,8 @@ impl Audit {
     ///
     /// # Errors
     /// The log cannot be read, is empty, or has no message of Raft that the judge recognises. Or it has no finding,
-    /// and lacks what nearly all rules need: the names of its servers, `reply_to`, or deliveries.
+    /// and lacks what nearly all rules need: the names of its servers, `reply_to`, or deliveries. Or it has no
+    /// finding, and what the judge has not read hides all elections or all replication.
     pub fn finish(self) -> Result<Report, ReadError> {
         self.finish_with_history().map(|(report, _)| report)
     }
@@ -124,6 +131,13 @@ impl Audit {
         if !self.has_header() {
             return Err(ReadError::at(1, "the log is empty"));
         }
+        if let Some(line) = self.clock.restart_before(self.now.line + 1) {
+            self.judge.verdicts.clock_restarted(line);
+        }
+        for (gap, line, names) in self.seen.gaps() {
+            self.judge.verdicts.gap(*gap, *line, names);
+        }
+        self.coverage.end(&mut self.judge);
         self.judge.end(self.now);
         self.check_mapping()?;
         self.check_recording()?;
@@ -145,14 +159,18 @@ impl Audit {
         Ok((report, history.unwrap_or_default()))
     }
 
-    /// Reads what follows the last line break. If that is not JSON, the recorder was stopped in the middle of a line.
+    /// Reads what follows the last line break. If that is not JSON, the recorder was stopped in the middle of a line,
+    /// or writes no line breaks.
     fn read_last_line(&mut self) -> Result<(), ReadError> {
         let rest = self.unread.rest().to_vec();
         if rest.trim_ascii().is_empty() {
             return Ok(());
         }
-        if self.has_header() && serde_json::from_str::<Json<'_>>(&String::from_utf8_lossy(&rest)).is_err() {
-            self.judge.verdicts.gap(Gap::CutLine, self.now.line + 1, "");
+        let text = String::from_utf8_lossy(&rest);
+        if self.has_header() && serde_json::from_str::<Json<'_>>(&text).is_err() {
+            let events = text.split(['"', '\'']).filter(|word| *word == "ev").count();
+            let gap = if events > 1 { Gap::JoinedLines } else { Gap::CutLine };
+            self.judge.verdicts.gap(gap, self.now.line + 1, "");
             return Ok(());
         }
         self.read_line(&rest)
@@ -182,7 +200,7 @@ impl Audit {
         let Some((line, problem)) = reason else { return Ok(()) };
         self.guesses.add_to(&mut self.mapping);
         let choices = self.guesses.choices();
-        let mapping = self.mapping.to_json();
+        let mapping = self.mapping.to_json(None);
         let fill =
             if mapping.contains(BLANK) { format!("fill in each \"{BLANK}\", ") } else { String::new() };
         let problem = format!(
@@ -196,15 +214,7 @@ impl Audit {
     fn check_recording(&self) -> Result<(), ReadError> {
         let Judge { messages, verdicts, .. } = &self.judge;
         let servers = self.judge.servers();
-        if let Some((line, name)) = &self.first_unknown
-            && !messages.iter().any(|sent| sent.message.is_raft())
-        {
-            let problem = format!(
-                "cannot read this or any other message as one of Raft. Say what each type means in a mapping file: \
-                 {{\"types\": {{\"{name}\": \"request_vote\"}}}}"
-            );
-            return Err(ReadError { line: *line, problem, needs_mapping: true });
-        }
+        self.coverage.check_any_raft(&self.mapping)?;
         // A log that proves a broken rule is worth a report, whatever it lacks.
         if !verdicts.findings.is_empty() {
             return Ok(());
@@ -219,6 +229,13 @@ impl Audit {
             );
             return Err(ReadError::at(first.at.line, problem));
         }
+        self.check_answers()?;
+        self.coverage.check(&self.judge, &self.mapping)
+    }
+
+    /// Refuses a log in which no answer can be linked to its request.
+    fn check_answers(&self) -> Result<(), ReadError> {
+        let Judge { messages, verdicts, .. } = &self.judge;
         let Some(line) = verdicts.line_of(Gap::UnlinkedAnswer) else { return Ok(()) };
         if messages.iter().all(|sent| sent.reply_to.is_none()) {
             let problem = "this is an answer, but neither it nor any other has \"reply_to\"; \
@@ -303,6 +320,7 @@ impl Audit {
             self.judge.verdicts.gap(Gap::Membership, self.now.line, "membership_changes");
         }
         if header.began_earlier {
+            self.coverage.began_earlier = true;
             self.judge.verdicts.gap(Gap::LateStart, self.now.line, "");
         }
         Ok(())
@@ -343,7 +361,23 @@ impl Audit {
         if let Some(history) = &mut self.history {
             history.add_event(at, kind, &self.judge);
         }
+        self.watch_clock(t_us, kind);
         Ok(())
+    }
+
+    /// Ends all judging if the clock has started again. `t_us` is the time as the log has it.
+    fn watch_clock(&mut self, t_us: u64, kind: EventKind) {
+        let node = match kind {
+            EventKind::Send(message) => self.judge.messages[message].src,
+            EventKind::Deliver(message) => self.judge.messages[message].dest,
+            EventKind::Apply { node, .. } => node,
+            // The other lines may come from a tester with a clock of its own.
+            _ => return,
+        };
+        self.clock.observe(self.now.line, t_us, node, self.judge.has_delivered_answer);
+        if let Some(line) = self.clock.restart_before(self.now.line) {
+            self.judge.verdicts.clock_restarted(line);
+        }
     }
 
     /// Judges a message, and returns its position in the judge's messages.
@@ -363,20 +397,18 @@ impl Audit {
             reply_to,
             ghost: send.ghost,
         };
-        let decoded = self.decode(send, &route);
+        let decoded = self.decode(send, &route)?;
         if let Some(first) = decoded.unreadable.first() {
             self.first_unreadable.get_or_insert_with(|| (at.line, first.problem.clone()));
             for unreadable in &decoded.unreadable {
                 self.mapping.propose(unreadable);
             }
             // Decode again with the proposed names: the entries can only be looked into once they are found.
-            for unreadable in &self.decode(send, &route).unreadable {
+            for unreadable in &self.decode(send, &route)?.unreadable {
                 self.mapping.propose(unreadable);
             }
         }
-        if decoded.message == Message::Other && self.first_unknown.is_none() {
-            self.first_unknown = Some((at.line, printable(send.name)));
-        }
+        self.coverage.observe(at.line, send.name, &decoded, &mut self.judge);
         self.judge.send(at, route, &decoded, send.body);
         if let Some(history) = &mut self.history {
             history.add_message(&self.judge.messages[position], send.name, &decoded.entries);
@@ -387,19 +419,12 @@ impl Audit {
     /// Tells the traffic of clients, which servers may also forward to each other, from the messages of Raft.
     ///
     /// Positions from `servers` on are clients. A *gap* is a reason why some rules cannot be checked.
-    fn decode<'a>(&mut self, send: &SendRecord<'a>, route: &Route) -> Decoded<'a> {
+    /// It fails if no mapping can make the message readable.
+    fn decode<'a>(&mut self, send: &SendRecord<'a>, route: &Route) -> Result<Decoded<'a>, ReadError> {
         let servers = self.judge.servers();
         let link = self.judge.link(route);
-        if route.src >= servers || route.dest >= servers {
-            let mut decoded =
-                Decoded::of(if route.src < servers { Message::ClientReply } else { Message::ClientRequest });
-            // Any node that exchanges Raft messages is a member, although the header does not list it.
-            let as_raft = decode(&self.mapping, &mut self.guesses, send.name, send.body, Link::Unknown);
-            if as_raft.unreadable.is_empty() && as_raft.message.term().is_some() {
-                let name = printable(if route.src < servers { send.dest } else { send.src });
-                decoded.gaps = vec![(Gap::Membership, name.clone()), (Gap::HiddenLog, name)];
-            }
-            decoded
+        let decoded = if route.src >= servers || route.dest >= servers {
+            self.decode_with_client(send, route)
         } else if Operation::read(send.body).is_some() {
             Decoded::of(Message::ClientRequest)
         } else if link.asked().is_some_and(|asked| asked.message == Message::ClientRequest)
@@ -408,8 +433,34 @@ impl Audit {
         {
             Decoded::of(Message::ClientReply)
         } else {
-            decode(&self.mapping, &mut self.guesses, send.name, send.body, link)
+            self.seen.line = self.now.line;
+            decode(&self.mapping, &mut self.guesses, &mut self.seen, send.name, send.body, link)
+        };
+        match decoded.needed_change {
+            Some(problem) => Err(ReadError::at(self.now.line, problem)),
+            None => Ok(decoded),
         }
+    }
+
+    /// Decodes a message from or to a node that the header does not list. If it speaks Raft, it is a server after all.
+    fn decode_with_client<'a>(&mut self, send: &SendRecord<'a>, route: &Route) -> Decoded<'a> {
+        let is_from_server = route.src < self.judge.servers();
+        let name = if is_from_server { send.dest } else { send.src };
+        let mut decoded =
+            Decoded::of(if is_from_server { Message::ClientReply } else { Message::ClientRequest });
+        let mut seen = SeenFields::default();
+        let as_raft =
+            decode(&self.mapping, &mut self.guesses, &mut seen, send.name, send.body, Link::Unknown);
+        let is_raft = as_raft.unreadable.is_empty() && as_raft.message.term().is_some();
+        if is_raft {
+            decoded.gaps = vec![(Gap::Membership, printable(name)), (Gap::UnlistedServer, printable(name))];
+        }
+        // A server sends its clients nothing but answers.
+        let is_unasked = is_from_server && route.reply_to.is_none() && send.body.get("in_reply_to").is_none();
+        if is_raft || (is_unasked && (as_raft.message.is_raft() || as_raft.resembles_raft)) {
+            self.coverage.observe_unlisted(self.now.line, name, as_raft.message);
+        }
+        decoded
     }
 
     /// Returns the position of a server or a client in the judge's names. An unknown name is added to them.

@@ -21,10 +21,13 @@
 //!
 //! - `read` turns bytes into lines, and the fields of a program into those of Figure 2.
 //! - `rules` judges them, with one file for each group of rules. It never accuses a run that may be correct.
+//! - `coverage` refuses a log of which too little was read, and `clock` notices a second run in a log.
 //! - [`History`] keeps what the page shows of a log.
 //! - [`MessageWriter`] writes a simulated run in the same format, with which the tests prove the judge.
 
 mod audit;
+mod clock;
+mod coverage;
 mod history;
 mod message;
 mod read;

@@ -8,13 +8,14 @@
 
 use super::guesses::{Guesses, Sample, may_name_verdict};
 use super::json::Json;
-use super::mapping::{Kind, Mapping};
+use super::mapping::{BLANK, Kind, Mapping};
 use super::names::{self, Field, mentions, plain};
 use super::printable;
 use super::proposal::{self, Unreadable};
-use super::unread::{INDEX_WORDS, Unread};
+use super::seen::SeenFields;
+use super::unread::{INDEX_WORDS, SERIAL_WORDS, Unread};
 use crate::message::{Append, Message, Position, Snapshot, VoteRequest};
-use crate::rules::Gap;
+use crate::rules::{Gap, Leniency};
 
 /// A message, with all that the rules need of it.
 pub(crate) struct Decoded<'a> {
@@ -25,6 +26,15 @@ pub(crate) struct Decoded<'a> {
     pub(crate) gaps: Vec<(Gap, String)>,
     /// The fields that need a mapping. The message has 0 or false in their place.
     pub(crate) unreadable: Vec<Unreadable>,
+    /// What the program must log differently, if no mapping can make the message readable.
+    pub(crate) needed_change: Option<String>,
+    /// Whether it is a request of a type without a meaning, and whether that may be a request of Figure 2.
+    pub(crate) is_unknown_request: bool,
+    pub(crate) resembles_raft: bool,
+    /// In a request without a field for entries, the names of the unread fields that may hold one.
+    pub(crate) payload: String,
+    /// The name of the field that holds [`Details::log_end`].
+    pub(crate) log_end_field: &'a str,
 }
 
 /// What `reply_to` says of a message.
@@ -57,7 +67,7 @@ pub(crate) struct Entry<'a> {
     pub(crate) command: Option<&'a Json<'a>>,
 }
 
-/// What a message may mean beyond Figure 2. Each of these makes the rules more lenient.
+/// What a message may mean beyond Figure 2. Each of these makes the rules more lenient, so it comes with a [`Gap`].
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Details {
     /// The message permits what its kind permits, but promises nothing. It is a request that may be a vote or a
@@ -71,7 +81,7 @@ pub(crate) struct Details {
     pub(crate) commit: Option<i64>,
     /// In an answer, the highest number that a leader may take for the end of the follower's log.
     pub(crate) log_end: Option<i64>,
-    /// In a success, the index up to which it holds, if the follower says so.
+    /// In a success, the index up to which it holds, if the follower may have confirmed less than it was asked.
     pub(crate) match_index: Option<i64>,
     /// In an unknown message, its term.
     pub(crate) term: Option<i64>,
@@ -85,6 +95,11 @@ impl Decoded<'_> {
             entries: Vec::new(),
             gaps: Vec::new(),
             unreadable: Vec::new(),
+            needed_change: None,
+            is_unknown_request: false,
+            resembles_raft: false,
+            payload: String::new(),
+            log_end_field: "",
         }
     }
 }
@@ -93,6 +108,7 @@ impl Decoded<'_> {
 pub(crate) fn decode<'a>(
     mapping: &Mapping,
     guesses: &mut Guesses,
+    seen: &mut SeenFields,
     name: &str,
     body: &'a Json<'a>,
     link: Link,
@@ -107,6 +123,7 @@ pub(crate) fn decode<'a>(
     let mut reader = Reader {
         mapping,
         guesses,
+        seen,
         link,
         name,
         plain: plain(name),
@@ -119,24 +136,23 @@ pub(crate) fn decode<'a>(
     reader.decoded.message = match link.asked().map(|asked| asked.message) {
         Some(_) if reader.plain == "error" => Message::Other,
         Some(Message::RequestVote(_)) => {
-            let (term, granted) = reader.vote_reply();
-            Message::RequestVoteReply { term, granted }
+            let term = reader.expected_term(names::VOTE_REPLY_TERM);
+            Message::RequestVoteReply { term, granted: reader.yes_or_no(names::VOTE_GRANTED, term) }
         }
         Some(Message::PreVote(_)) => {
-            let (term, granted) = reader.vote_reply();
-            Message::PreVoteReply { term, granted }
+            let term = reader.optional_term(names::VOTE_REPLY_TERM);
+            Message::PreVoteReply { term, granted: reader.yes_or_no(names::VOTE_GRANTED, term) }
         }
-        Some(Message::AppendEntries(_)) => reader.append_reply(),
+        Some(Message::AppendEntries(request)) => reader.append_reply(&request),
         Some(Message::InstallSnapshot(_)) => {
-            reader.decoded.details.log_end = reader.highest_number_named(INDEX_WORDS);
-            Message::InstallSnapshotReply { term: reader.optional_term(names::SNAPSHOT_REPLY_TERM) }
+            reader.note_log_end(None);
+            Message::InstallSnapshotReply { term: reader.expected_term(names::SNAPSHOT_REPLY_TERM) }
         }
         Some(Message::Other) if mapping.kind(name).is_none() && reader.is_answer() => reader.other(),
         _ => reader.request(),
     };
     // In any kind of message, a leftover field may tell the receiver a commit index.
-    let commit = reader.highest_number_named(&["commit"]);
-    reader.decoded.details.commit = reader.decoded.details.commit.max(commit);
+    reader.note_possible_commit(&["commit"]);
     reader.report_missing_fields();
     reader.decoded
 }
@@ -147,8 +163,8 @@ const VOTE_WORDS: &[&str] = &[
     "req", "rpc", "msg", "for", "ask", "on",
 ];
 
-/// Words in the names of fields by which a receiver can put requests in order.
-const SERIAL_WORDS: &[&str] = &["seq", "serial", "time", "stamp", "round", "rpcid", "reqid", "requestid"];
+/// Words in the types of requests that may be those of Figure 2.
+const RAFT_WORDS: &[&str] = &["append", "entries", "replicat", "heartbeat", "elect", "campaign"];
 
 /// The names of the fields that say what kind of entry it is.
 const ENTRY_TYPE_NAMES: &[&str] = &["type", "kind", "entrytype", "op", "command", "cmd"];
@@ -176,6 +192,7 @@ const MEMBERSHIP_WORDS: &[&str] = &[
 struct Reader<'a, 'm> {
     mapping: &'m Mapping,
     guesses: &'m mut Guesses,
+    seen: &'m mut SeenFields,
     link: Link,
     /// The type of the message, as it is and as a plain name.
     name: &'m str,
@@ -200,7 +217,9 @@ impl<'a> Reader<'a, '_> {
                 let message = self.other();
                 if is_of_raft {
                     // The paper has this message; only its request is unknown.
-                    self.decoded.gaps.retain(|(gap, _)| *gap != Gap::UnknownMessage);
+                    self.decoded
+                        .gaps
+                        .retain(|(gap, _)| !matches!(gap, Gap::UnknownMessage | Gap::Lenient(_)));
                     self.note_gap(Gap::UnlinkedAnswer, self.name);
                 }
                 message
@@ -209,7 +228,7 @@ impl<'a> Reader<'a, '_> {
                 Kind::AppendEntries => Message::AppendEntries(self.append()),
                 Kind::InstallSnapshot => Message::InstallSnapshot(self.snapshot()),
                 Kind::RequestVote | Kind::PreVote => self.vote(mapped),
-                Kind::Other => self.other(),
+                Kind::Other => self.unknown_request(),
             },
         }
     }
@@ -289,11 +308,6 @@ impl<'a> Reader<'a, '_> {
         Message::PreVote(request)
     }
 
-    fn vote_reply(&mut self) -> (Option<i64>, bool) {
-        let term = self.optional_term(names::VOTE_REPLY_TERM);
-        (term, self.yes_or_no(names::VOTE_GRANTED, term))
-    }
-
     /// Reads an AppendEntries.
     ///
     /// An unfinished program may send one without any field for the log or the commit index. Those then count as 0.
@@ -325,12 +339,32 @@ impl<'a> Reader<'a, '_> {
             None => self.number(names::LEADER_COMMIT),
         };
         self.note_hidden_log();
-        self.decoded.details.is_vague = entries.is_empty()
-            && (says_nothing_of_log
-                || self.plain.contains("heartbeat")
-                || self.rest.iter().any(Unread::marks_heartbeat));
-        self.decoded.details.is_numbered = self.highest_number_named(SERIAL_WORDS).is_some();
+        if !self.has(names::ENTRIES) {
+            self.decoded.payload = self.names_of(Unread::has_content);
+        }
+        if entries.is_empty() && says_nothing_of_log {
+            self.decoded.details.is_vague = true;
+            self.note_leniency(Leniency::BareHeartbeat, "");
+        }
+        if entries.is_empty() {
+            self.note_marked_heartbeat();
+        }
+        if let Some((_, name)) = self.highest_number_named(SERIAL_WORDS) {
+            self.decoded.details.is_numbered = true;
+            self.note_leniency(Leniency::NumberedRequest, name);
+        }
         Append { term, prev_log, last, leader_commit }
+    }
+
+    /// Makes an AppendEntries vague if a field or its type calls it a heartbeat.
+    fn note_marked_heartbeat(&mut self) {
+        let mark = match self.rest.iter().find(|field| field.marks_heartbeat()) {
+            Some(field) => field.name,
+            None if self.plain.contains("heartbeat") => self.name,
+            None => return,
+        };
+        self.decoded.details.is_vague = true;
+        self.note_leniency(Leniency::MarkedHeartbeat, mark);
     }
 
     /// Returns whether an AppendEntries has a previous index or entries.
@@ -388,7 +422,7 @@ impl<'a> Reader<'a, '_> {
             let known = [own_index, command].map(|field| field.map(|(name, _)| name));
             let fields = entry.fields().iter().map(|(name, value)| (&**name, value));
             let unread = fields.filter(|(name, _)| !known.contains(&Some(*name)));
-            self.decoded.unreadable.push(Unreadable::new(&[names::ENTRY_TERM], entry, unread));
+            self.note_unreadable(Unreadable::new(&[names::ENTRY_TERM], entry, unread));
             return None;
         };
         let has_no_gap_yet = self.decoded.gaps.is_empty();
@@ -438,25 +472,46 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Reads the answer to an AppendEntries, and puts what it says about the follower's log into the details.
-    fn append_reply(&mut self) -> Message {
-        let term = self.optional_term(names::APPEND_REPLY_TERM);
+    fn append_reply(&mut self, request: &Append) -> Message {
+        let term = self.expected_term(names::APPEND_REPLY_TERM);
         let success = self.yes_or_no(names::SUCCESS, term);
-        let match_index = self.take(names::MATCH_INDEX).and_then(Json::number);
+        let stated = self.mapping.find(names::MATCH_INDEX, self.body);
+        let stated = stated.and_then(|(name, value)| Some((value.number()?, name)));
+        self.take(names::MATCH_INDEX);
+        self.note_log_end(stated);
         // A follower may take only some of the entries, and say how far it got.
-        let end = self
-            .rest
-            .iter()
-            .filter(|field| field.names_log_end())
-            .filter_map(|field| field.value.number())
-            .filter(|end| *end > 0)
-            .min();
-        self.decoded.details = Details {
-            is_vague: self.rest.iter().any(|field| field.weakens_answer(success)),
-            log_end: self.highest_number_named(INDEX_WORDS).max(match_index),
-            match_index: match_index.or(end),
-            ..Details::default()
-        };
+        let suggested =
+            self.rest.iter().filter_map(|field| Some((field.confirmed_index(request)?, field.name))).min();
+        if let Some((index, name)) = stated.or(suggested)
+            && success
+            && index < request.last.index
+        {
+            self.decoded.details.match_index = Some(index);
+            self.note_leniency(Leniency::PartialSuccess, name);
+        }
+        let reservations = self.names_of(|field| field.weakens_answer(success));
+        if !reservations.is_empty() {
+            self.decoded.details.is_vague = true;
+            self.note_leniency(Leniency::WeakAnswer, &reservations);
+        }
         Message::AppendEntriesReply { term, success }
+    }
+
+    /// Notes the highest index in an answer. `match_index` is the value and the name of that field, if it was taken.
+    fn note_log_end(&mut self, match_index: Option<(i64, &'a str)>) {
+        if let Some((end, name)) = self.highest_number_named(INDEX_WORDS).max(match_index) {
+            self.decoded.details.log_end = Some(end);
+            self.decoded.log_end_field = name;
+        }
+    }
+
+    /// Lets the receiver take a commit index from the remaining fields whose names have one of the words.
+    fn note_possible_commit(&mut self, words: &[&str]) {
+        let Some((commit, name)) = self.highest_number_named(words) else { return };
+        self.decoded.details.commit = self.decoded.details.commit.max(Some(commit));
+        if commit > 0 {
+            self.note_leniency(Leniency::PossibleCommit, name);
+        }
     }
 
     fn snapshot(&mut self) -> Snapshot {
@@ -466,21 +521,46 @@ impl<'a> Reader<'a, '_> {
             self.note_gap(Gap::HiddenLog, name);
         }
         let last_included = self.position(names::LAST_INCLUDED_INDEX, names::LAST_INCLUDED_TERM);
-        Snapshot { term: self.optional_term(names::SNAPSHOT_TERM), last_included }
+        Snapshot { term: self.expected_term(names::SNAPSHOT_TERM), last_included }
+    }
+
+    /// Reads a request of a type without a meaning, and notes whether it may be one of Figure 2 in other words.
+    fn unknown_request(&mut self) -> Message {
+        let is_of_client = self.body.get("key").is_some() || mentions(&self.plain, &["forward", "client"]);
+        let numbers = self
+            .rest
+            .iter()
+            .filter(|field| field.may_describe_log() && !mentions(&field.plain, SERIAL_WORDS));
+        let has_fields_of_raft = numbers.count() > 1 || self.rest.iter().any(Unread::may_hold_term);
+        self.decoded.is_unknown_request = self.link.asked().is_none();
+        self.decoded.resembles_raft = self.decoded.is_unknown_request
+            && (mentions(&self.plain, RAFT_WORDS) || (has_fields_of_raft && !is_of_client));
+        let message = self.other();
+        if self.decoded.resembles_raft {
+            self.decoded.payload = self.names_of(Unread::has_content);
+        }
+        message
     }
 
     /// Reads a message that Figures 2 and 13 do not have. Any of its numbers could be a commit index.
     fn other(&mut self) -> Message {
         self.decoded.details.term = self.optional_term(names::APPEND_TERM);
         self.rest.retain(|field| !field.plain.ends_with("id") && field.plain != "code");
-        // Every name contains the empty word.
-        self.decoded.details.commit = self.highest_number_named(&[""]);
+        if self.decoded.details.term.is_some() {
+            self.note_leniency(Leniency::PossibleVote, self.name);
+        }
         if mentions(&self.plain, MEMBERSHIP_WORDS) {
             self.note_gap(Gap::Membership, self.name);
         } else if self.mapping.kind(self.name).is_none() {
             self.note_hidden_log();
             self.note_gap(Gap::UnknownMessage, self.name);
         }
+        // Digits in a string are a client's data, unless the program writes its terms and indexes that way.
+        if !self.seen.has_quoted_numbers {
+            self.rest.retain(|field| field.value.text().is_none() || field.value.number().is_none());
+        }
+        // Every name contains the empty word.
+        self.note_possible_commit(&[""]);
         Message::Other
     }
 
@@ -504,7 +584,15 @@ impl<'a> Reader<'a, '_> {
             self.missing.insert(0, term);
         }
         let unread = self.rest.iter().map(|field| (field.name, field.value));
-        self.decoded.unreadable.insert(0, Unreadable::new(&self.missing, self.body, unread));
+        self.note_unreadable(Unreadable::new(&self.missing, self.body, unread));
+    }
+
+    /// The fields of a message are noted after those of its entries, but reported first.
+    fn note_unreadable(&mut self, unreadable: Unreadable) {
+        if self.decoded.needed_change.is_none() {
+            self.decoded.needed_change = unreadable.needed_change(self.seen);
+        }
+        self.decoded.unreadable.insert(0, unreadable);
     }
 
     fn has_flag(&self, field: &Field) -> bool {
@@ -527,21 +615,67 @@ impl<'a> Reader<'a, '_> {
 
     /// Takes a number. If there is none, it notes the field as missing and returns 0.
     fn number(&mut self, field: &'static Field) -> i64 {
-        let value = match self.mapping.find(field, self.body) {
-            // An object stays unread, because the number may be in it.
-            Some((_, object)) if !object.fields().is_empty() => Some(object),
-            _ => self.take(field),
+        let Some((name, value)) = self.mapping.find(field, self.body) else {
+            self.note_absent_number(field);
+            return 0;
         };
-        let number = match value {
-            None if self.mapping.omits_zero => Some(0),
-            // An empty log has no last term.
-            Some(Json::Null) if field.name.ends_with("log_term") => Some(0),
-            value => value.and_then(Json::number),
-        };
-        if number.is_none() {
+        // An object stays unread, because the number may be in it.
+        if !value.fields().is_empty() {
             self.missing.push(field);
+            return 0;
         }
-        number.unwrap_or_default()
+        self.rest.retain(|other| other.name != name);
+        if let Some(number) = value.number() {
+            self.seen.insert(field);
+            self.seen.has_quoted_numbers |= value.text().is_some();
+            return number;
+        }
+        // An empty log has no last term. Its last index may be -1 or 0, so null is not enough for that.
+        if matches!(value, Json::Null) && field.name.ends_with("log_term") {
+            return 0;
+        }
+        self.missing.push(field);
+        if !self.seems_to_have(&[field]) {
+            self.decoded.needed_change.get_or_insert(format!(
+                "\"{}\" is {}, but {} must be a whole number. Where there is no entry yet, log the index before your \
+                 first one, such as 0 or -1",
+                printable(name),
+                printable(&value.to_string()),
+                field.name
+            ));
+        }
+        0
+    }
+
+    /// Notes a number as missing, unless the program omits zeros and does not seem to have another name for it.
+    fn note_absent_number(&mut self, field: &'static Field) {
+        if !self.mapping.omits_zero {
+            self.missing.push(field);
+            return;
+        }
+        if self.knows_name_of(field) {
+            return;
+        }
+        let rivals = self.names_of(|other| {
+            other.has_content() && other.may_describe_log() && !self.has_meaning(other.name, field.section)
+        });
+        // No request has term 0.
+        if !rivals.is_empty() && (field.name == "term" || self.seems_to_have(&[field])) {
+            self.missing.push(field);
+        } else {
+            self.seen.doubt(field, Gap::AssumedZero, rivals);
+        }
+    }
+
+    /// Returns whether the mapping or an earlier message has shown what the program calls a field.
+    fn knows_name_of(&self, field: &Field) -> bool {
+        self.seen.contains(field) || self.mapping.path(field).is_some_and(|path| path != BLANK)
+    }
+
+    /// Returns whether the field `name` is one of those that this kind of message has in the paper.
+    fn has_meaning(&self, name: &str, section: &str) -> bool {
+        let fields = names::FIELDS.iter().filter(|field| field.section == section);
+        fields.filter_map(|field| self.mapping.find(field, self.body)).any(|(found, _)| found == name)
     }
 
     fn position(&mut self, index: &'static Field, term: &'static Field) -> Position {
@@ -551,6 +685,20 @@ impl<'a> Reader<'a, '_> {
     /// Returns a term that a program need not fill in.
     fn optional_term(&mut self, field: &Field) -> Option<i64> {
         self.take(field)?.number().filter(|term| *term > 0)
+    }
+
+    /// Like [`Reader::optional_term`], for a term without which some rules skip the message.
+    fn expected_term(&mut self, field: &Field) -> Option<i64> {
+        if let Some(term) = self.optional_term(field) {
+            return Some(term);
+        }
+        let unread = self.names_of(|other| other.may_hold_term() || other.may_describe_log());
+        match self.mapping.find(field, self.body) {
+            Some((name, _)) => self.note_leniency(Leniency::NoTerm, name),
+            None if unread.is_empty() => self.note_leniency(Leniency::NoTerm, field.name),
+            None => self.note_leniency(Leniency::UnreadTerm, &unread),
+        }
+        None
     }
 
     /// Reads the verdict of an answer of this term.
@@ -563,6 +711,7 @@ impl<'a> Reader<'a, '_> {
         // Guess the field only if it has none of the usual names, and the mapping does not name it.
         let found = if known.is_none() && path.is_none() { self.likely_verdict() } else { known };
         let Some((name, value)) = found else { return self.absent_verdict(field) };
+        self.seen.insert(field);
         self.rest.retain(|other| other.name != name);
 
         if let Some(yes) = self.mapping.yes(field) {
@@ -610,6 +759,10 @@ impl<'a> Reader<'a, '_> {
         let is_omitted =
             self.mapping.omits_zero && self.rest.iter().all(|other| other.value.flag().is_none());
         if is_omitted {
+            if !self.knows_name_of(field) {
+                let rivals = self.names_of(|other| other.has_content() && other.may_be_enum());
+                self.seen.doubt(field, Gap::Guess, rivals);
+            }
             let yes = self.mapping.yes(field).unwrap_or_default();
             return yes.iter().any(|value| matches!(value.as_str(), "0" | "false" | "\"\""));
         }
@@ -637,10 +790,23 @@ impl<'a> Reader<'a, '_> {
         if let [only] = fields[..] { Some((only.name, only.value)) } else { None }
     }
 
-    /// Returns the highest number in the remaining fields whose names have one of the words.
-    fn highest_number_named(&self, words: &[&str]) -> Option<i64> {
+    /// Returns the highest number in the remaining fields whose names have one of the words, and its name.
+    fn highest_number_named(&self, words: &[&str]) -> Option<(i64, &'a str)> {
         let fields = self.rest.iter().filter(|field| mentions(&field.plain, words));
-        fields.filter(|field| !field.plain.contains("term")).filter_map(|field| field.value.number()).max()
+        fields
+            .filter(|field| !field.plain.contains("term"))
+            .filter_map(|field| Some((field.value.number()?, field.name)))
+            .max()
+    }
+
+    /// Lists the remaining fields that fit, for a sentence that puts the whole list in quotes.
+    fn names_of(&self, fits: impl Fn(&Unread<'a>) -> bool) -> String {
+        let names: Vec<&str> = self.rest.iter().filter(|field| fits(field)).map(|field| field.name).collect();
+        printable(&names.join("\", \""))
+    }
+
+    fn note_leniency(&mut self, leniency: Leniency, name: &str) {
+        self.note_gap(Gap::Lenient(leniency), name);
     }
 
     fn note_gap(&mut self, gap: Gap, name: &str) {

@@ -41,11 +41,12 @@ impl<'a> Json<'a> {
         if let Json::Bool(flag) = self { Some(*flag) } else { None }
     }
 
-    /// Returns a whole number that can be a term or an index.
+    /// Returns a whole number that can be a term or an index. Protobuf's JSON writes those as strings.
     pub(crate) fn number(&self) -> Option<i64> {
         let number = match *self {
             Json::Integer(number) => i64::try_from(number).ok()?,
             Json::Float(number) if number.fract() == 0.0 => number as i64,
+            Json::Text(ref text) => text.parse().ok()?,
             _ => return None,
         };
         (-NUMBER_MAX..=NUMBER_MAX).contains(&number).then_some(number)
@@ -58,7 +59,7 @@ impl<'a> Json<'a> {
             Json::Bool(flag) => !flag,
             Json::Integer(number) => *number <= 0,
             Json::Float(number) => *number <= 0.0,
-            Json::Text(text) => text.is_empty(),
+            Json::Text(text) => text.is_empty() || self.number().is_some_and(|number| number <= 0),
             Json::List(items) => items.is_empty(),
             Json::Object(fields) => fields.iter().all(|(_, value)| value.is_blank()),
         }

@@ -169,6 +169,7 @@ impl Mapping {
                 }
                 // If another message had a candidate for this field, the user must name it first.
                 Proposal::Omitted => self.omits_zero |= self.path(field) != Some(BLANK),
+                Proposal::Impossible => {}
             }
         }
     }
@@ -178,8 +179,8 @@ impl Mapping {
         self.yes.insert(field.section, vec![yes.map_or_else(|| quoted(BLANK), str::to_owned)]);
     }
 
-    /// Writes the mapping as a file of one line that is safe to show.
-    pub(crate) fn to_json(&self) -> String {
+    /// Writes the mapping as a file of one line that is safe to show. `new_type` adds a type and its meaning.
+    pub(crate) fn to_json(&self, new_type: Option<(&str, &str)>) -> String {
         let mut sections: BTreeMap<&str, Vec<String>> = BTreeMap::new();
         for ((section, name), theirs) in &self.fields {
             let mut theirs = quoted(theirs);
@@ -194,6 +195,9 @@ impl Mapping {
             if let Some((kind_name, _)) = KINDS.iter().find(|(_, known)| known == kind) {
                 sections.entry("types").or_default().push(format!("{}: \"{kind_name}\"", quoted(name)));
             }
+        }
+        if let Some((name, kind)) = new_type {
+            sections.entry("types").or_default().push(format!("{}: \"{kind}\"", quoted(name)));
         }
         let mut parts: Vec<String> = sections
             .iter()

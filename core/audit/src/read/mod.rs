@@ -11,6 +11,7 @@ mod names;
 mod operation;
 mod proposal;
 mod record;
+mod seen;
 mod unread;
 
 pub(crate) use decode::{Asked, Decoded, Details, Entry, Link, decode};
@@ -24,6 +25,7 @@ pub(crate) use operation::{
     Answer, NO_SUCH_KEY, Operation, PRECONDITION_FAILED, RESULT_UNKNOWN, TEMPORARILY_UNAVAILABLE,
 };
 pub(crate) use record::{Header, Record, SendRecord};
+pub(crate) use seen::SeenFields;
 
 use mini_raft_sim::text::steers;
 

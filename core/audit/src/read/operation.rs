@@ -6,7 +6,9 @@ use std::sync::Arc;
 
 use mini_raft_sim::kv::Op;
 
+use super::guesses::may_name_verdict;
 use super::json::Json;
+use super::names::{is_of_server, plain};
 use super::printable;
 
 /// The codes of Maelstrom's errors which promise that the request had no effect.
@@ -59,6 +61,9 @@ impl Operation {
             }
             // The store of the check has no cas that also creates a missing key.
             "cas" if body.get("create_if_not_exists").is_none_or(Json::is_blank) => {
+                if stand_in_for("from", body).is_some() {
+                    return None;
+                }
                 let from = body.get("from");
                 let to = body.get("to");
                 let op = Op::Cas { key, value: stored(to?), expected: from.map(stored) };
@@ -91,6 +96,39 @@ impl Answer {
         let value = body.get("value");
         Some(Answer::Ok { name, value: value.map(stored), text: in_words(value) })
     }
+
+    /// Returns the name of a field that may hold the real result, such as `result: 1` or `swapped: false`.
+    pub(crate) fn unread_result<'a>(&self, body: &'a Json<'a>) -> Option<&'a str> {
+        let Answer::Ok { name: operation, .. } = *self else { return None };
+        if operation == "read"
+            && let Some(name) = stand_in_for("value", body)
+        {
+            return Some(name);
+        }
+        let (name, _) = extra_fields(body).find(|(name, value)| {
+            let name = plain(name);
+            if name.starts_with("err") {
+                return !value.is_blank();
+            }
+            value.flag() == Some(false) && (operation == "cas" || name == "found" || may_name_verdict(&name))
+        })?;
+        Some(name)
+    }
+}
+
+/// Returns the fields of a message that Maelstrom's protocol does not have, and that may hold a value or a result.
+fn extra_fields<'a>(body: &'a Json<'a>) -> impl Iterator<Item = (&'a str, &'a Json<'a>)> {
+    const KNOWN: [&str; 6] = ["type", "in_reply_to", "key", "value", "create_if_not_exists", "term"];
+    let fields = body.fields().iter().map(|(name, value)| (&**name, value));
+    fields.filter(|(name, _)| !KNOWN.contains(name) && !is_of_server(&plain(name)))
+}
+
+/// If a message lacks the field `wanted`, returns the name of another that may take its place.
+fn stand_in_for<'a>(wanted: &str, body: &'a Json<'a>) -> Option<&'a str> {
+    if body.fields().iter().any(|(name, _)| name == wanted) {
+        return None;
+    }
+    extra_fields(body).map(|(name, _)| name).next()
 }
 
 /// Returns a value as the store of the check holds it. Only a string is itself, so 1 differs from "1".

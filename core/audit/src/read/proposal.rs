@@ -3,6 +3,7 @@
 use super::json::Json;
 use super::names::{self, Field, mentions, plain};
 use super::printable;
+use super::seen::SeenFields;
 
 /// How many fields of an object are looked at.
 const NAMES_MAX: usize = 20;
@@ -21,6 +22,8 @@ pub(super) enum Proposal {
     Unknown,
     /// No field can be it, so the program seems to leave out what is 0 or false.
     Omitted,
+    /// No field can be it, and it cannot have been left out.
+    Impossible,
 }
 
 impl Unreadable {
@@ -52,6 +55,20 @@ impl Unreadable {
         );
         Unreadable { problem, proposals }
     }
+
+    /// Says what the program must log differently, if no mapping can help.
+    pub(super) fn needed_change(&self, seen: &SeenFields) -> Option<String> {
+        self.proposals.iter().find_map(|(field, proposal)| {
+            let how = match proposal {
+                Proposal::Impossible if field.name == "entries" => "as a list of objects",
+                Proposal::Impossible => "as a field of its own, as in the paper",
+                // A mapping has one name for a field, so the new one would make the earlier messages unreadable.
+                Proposal::Name(_) if seen.contains(field) => "under the same name in every message",
+                _ => return None,
+            };
+            Some(format!("{}. Log {} {how}", self.problem, field.name))
+        })
+    }
 }
 
 /// Makes a proposal for a field that no name resembles, from the types of the values that are left.
@@ -61,6 +78,7 @@ fn propose_by_type(field: &Field, object: &Json<'_>, paths: &[(String, &Json<'_>
     match &fitting[..] {
         [(only, _)] if field.name == "entries" => Proposal::Name(only.clone()),
         [] if !has_usual_name && field.section != "entry" => Proposal::Omitted,
+        [] => Proposal::Impossible,
         _ => Proposal::Unknown,
     }
 }

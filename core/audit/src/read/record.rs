@@ -102,6 +102,7 @@ impl<'a> Record<'a> {
         let t_us = match line.get("t_us") {
             Some(Json::Integer(time)) => u64::try_from(*time).ok(),
             Some(Json::Float(time)) if *time >= 0.0 => Some(*time as u64),
+            Some(Json::Text(time)) => time.parse().ok(),
             _ => None,
         };
         let t_us = t_us.ok_or_else(|| must_be("t_us", "the time in microseconds, from 0"))?;

@@ -3,9 +3,21 @@
 use super::guesses::may_name_verdict;
 use super::json::Json;
 use super::names::{self, mentions, plain};
+use crate::message::Append;
 
 /// Words in the names of fields that may hold an index.
 pub(super) const INDEX_WORDS: &[&str] = &["index", "idx", "len", "match", "next", "ack", "last"];
+
+/// Words in the names of fields by which a receiver can put requests in order.
+pub(super) const SERIAL_WORDS: &[&str] =
+    &["seq", "serial", "time", "stamp", "round", "rpcid", "reqid", "requestid"];
+
+/// Words in the names of fields that may count the entries which a follower took.
+const AMOUNT_WORDS: &[&str] = &["count", "num", "size", "stored", "accepted", "appended", "upto"];
+
+/// Words in the names of an answer's numbers that do not say how many entries the follower took.
+const OTHER_NUMBER_WORDS: &[&str] =
+    &["term", "conflict", "xlen", "xindex", "first", "prev", "commit", "appl", "snap"];
 
 /// Words with which a follower refuses a request for another reason than its term or its log.
 const EXCUSE_WORDS: &[&str] = &["busy", "installing", "stale", "outdated", "duplicate"];
@@ -30,8 +42,20 @@ impl Unread<'_> {
             Json::Integer(_) | Json::Float(_) => !names::is_of_server(&self.plain),
             Json::List(items) => !items.is_empty(),
             Json::Object(_) => true,
-            Json::Null | Json::Bool(_) | Json::Text(_) => false,
+            Json::Text(_) => self.value.number().is_some() && !names::is_of_server(&self.plain),
+            Json::Null | Json::Bool(_) => false,
         }
+    }
+
+    /// Returns whether the field is set, and is something else than the type, a flag, a server or a serial number.
+    pub(super) fn has_content(&self) -> bool {
+        let name = &*self.plain;
+        let is_envelope = name == "type" || names::is_of_server(name) || mentions(name, SERIAL_WORDS);
+        !is_envelope && !self.value.is_blank() && self.value.flag().is_none()
+    }
+
+    pub(super) fn may_hold_term(&self) -> bool {
+        mentions(&self.plain, &["term", "epoch"]) || contains_term(self.value)
     }
 
     /// Returns whether the field can be the yes or no of an answer.
@@ -74,9 +98,24 @@ impl Unread<'_> {
         }
     }
 
-    pub(super) fn names_log_end(&self) -> bool {
-        matches!(&*self.plain, "index" | "ack" | "ackindex" | "lastindex" | "lastlogindex")
-            || mentions(&self.plain, &["nextindex", "nextidx"])
+    /// Returns the index up to which a success holds, if the field may say that the follower took only some entries.
+    pub(super) fn confirmed_index(&self, request: &Append) -> Option<i64> {
+        let name = &*self.plain;
+        if !self.has_content() || mentions(name, OTHER_NUMBER_WORDS) {
+            return None;
+        }
+        let number = self.value.number()?;
+        if name.contains("next") {
+            return Some(number - 1);
+        }
+        if matches!(name, "index" | "ack" | "ackindex" | "lastindex" | "lastlogindex") {
+            return Some(number);
+        }
+        // Any other number may be an index, a length or a count, so no new entry is certain.
+        let start = request.prev_log.index;
+        let falls_short = number < request.entries() || (start + 1..request.last.index).contains(&number);
+        let is_amount = mentions(name, INDEX_WORDS) || mentions(name, AMOUNT_WORDS);
+        (falls_short && is_amount).then_some(start)
     }
 
     pub(super) fn may_bring_log(&self) -> bool {

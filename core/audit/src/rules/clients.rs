@@ -12,7 +12,7 @@ use mini_raft_sim::kv::{ClientId, Op, Outcome};
 use super::catalog::{ANSWER_OF_ANOTHER_REQUEST, NOT_LINEARIZABLE};
 use super::gap::Gap;
 use super::verdicts::{Diagnosis, Subject, Verdicts};
-use super::{At, Envelope, witness};
+use super::{At, Envelope, Leniency, witness};
 use crate::message::Message;
 use crate::read::{Answer, DEFINITE_ERRORS, Json, NO_SUCH_KEY, Operation, PRECONDITION_FAILED, printable};
 
@@ -111,20 +111,15 @@ impl Clients {
         !self.requests.is_empty()
     }
 
+    pub(super) fn has_results(&self) -> bool {
+        self.requests.iter().any(|request| request.answer.is_some())
+    }
+
     /// Notes a request, an answer to a client, or a forwarded request. Positions from `servers` on are clients.
     pub(super) fn sent(&mut self, message: &Envelope, body: &Json<'_>, servers: usize, out: &mut Verdicts) {
         match message.message {
             Message::ClientRequest if message.src >= servers => self.record_request(message, body, out),
-            Message::ClientReply if message.dest >= servers => {
-                let msg_id = body.get("in_reply_to").and_then(Json::number);
-                let by_msg_id = msg_id.and_then(|id| self.by_msg_id.get(&(message.dest, id)).copied());
-                let attempt = message.reply_to.filter(|id| self.attempts.contains_key(id)).or(by_msg_id);
-                if let Some(attempt) = attempt
-                    && let Some(answer) = Answer::read(body)
-                {
-                    self.answers.insert(message.id, (attempt, answer));
-                }
-            }
+            Message::ClientReply if message.dest >= servers => self.record_answer(message, body, out),
             Message::ClientRequest | Message::Other => {
                 if let Some(operation) = Operation::forwarded(body) {
                     self.forwarded.insert(message.id, operation);
@@ -194,6 +189,29 @@ impl Clients {
             self.by_msg_id.insert((client, msg_id), message.id);
         }
         self.attempts.insert(message.id, (request, false));
+    }
+
+    /// Keeps an answer until it reaches its client. If it cannot be read, its request may or may not have taken effect.
+    fn record_answer(&mut self, message: &Envelope, body: &Json<'_>, out: &mut Verdicts) {
+        let line = message.at.line;
+        let name = body.get("type").and_then(Json::text).unwrap_or("the answer");
+        let msg_id = body.get("in_reply_to").and_then(Json::number);
+        let by_msg_id = msg_id.and_then(|id| self.by_msg_id.get(&(message.dest, id)).copied());
+        let Some(attempt) = message.reply_to.filter(|id| self.attempts.contains_key(id)).or(by_msg_id) else {
+            if self.last.contains_key(&message.dest) && name != "init_ok" && !out.has(Gap::UnknownOperation) {
+                out.gap(Gap::Lenient(Leniency::UnlinkedClientAnswer), line, &printable(name));
+            }
+            return;
+        };
+        let Some(answer) = Answer::read(body) else {
+            out.gap(Gap::Lenient(Leniency::UnreadClientAnswer), line, &printable(name));
+            return;
+        };
+        if let Some(field) = answer.unread_result(body) {
+            out.gap(Gap::Lenient(Leniency::UnreadClientAnswer), line, &printable(field));
+            return;
+        }
+        self.answers.insert(message.id, (attempt, answer));
     }
 
     /// Judges the answer that a client got to the message `attempt`.

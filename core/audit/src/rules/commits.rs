@@ -8,7 +8,7 @@ use super::catalog::{COMMIT_MAJORITY, COMMIT_ONLY_CURRENT_TERM};
 use super::leader_logs::LeaderLogs;
 use super::server_logs::ServerLogs;
 use super::verdicts::{Subject, Verdicts};
-use super::{At, Envelope};
+use super::{At, Envelope, Gap, Leniency};
 use crate::message::{Append, Message};
 
 /// Less than every index.
@@ -78,6 +78,7 @@ impl Commits {
         at: At,
         followers: &ServerLogs,
         logs: &LeaderLogs,
+        out: &mut Verdicts,
     ) {
         let (term, confirmed) = match (request.message, answer.message) {
             (Message::AppendEntries(append), Message::AppendEntriesReply { success, .. }) => {
@@ -110,6 +111,9 @@ impl Commits {
         // §5.4.2: an entry of an older term is safe too if every server has it.
         let is_old = logs.leader_entry(term, tally.by_majority).is_some_and(|entry| entry.term != term);
         let safe = if is_old { tally.confirmed_by(servers - 1) } else { tally.by_majority };
+        if safe > server.counted.max(logs.origin()) && confirmed.is_none_or(|confirmed| confirmed < safe) {
+            out.gap(Gap::Lenient(Leniency::ReportedIndex), answer.at.line, &answer.log_end_field);
+        }
         server.counted = server.counted.max(safe);
     }
 
@@ -118,13 +122,14 @@ impl Commits {
     /// *Learnt* means that a message told it so, and *counted* that enough followers confirmed the entry to it. If
     /// neither holds although a majority has the entry, the entry is of an older term (§5.4.2).
     pub(super) fn check_commit_index(&mut self, request: &Envelope, logs: &LeaderLogs, out: &mut Verdicts) {
-        let Message::AppendEntries(Append { term, prev_log, leader_commit, .. }) = request.message else {
+        let Message::AppendEntries(Append { term, prev_log, last, leader_commit }) = request.message else {
             return;
         };
         if request.details.lacks_commit {
             return;
         }
-        self.has_entry_zero |= prev_log.index < 0 || logs.origin() < 0;
+        // In a heartbeat, -1 may only mean that the field is unset.
+        self.has_entry_zero |= (prev_log.index < 0 && last.index >= 0) || logs.origin() < 0;
         let starts_at_zero = *self.starts_at_zero.get_or_insert(leader_commit == 0);
         // Some programs announce one more than the index of the last committed entry. That shows if they begin
         // with commit index 0 although their first entry has index 0.
@@ -134,7 +139,12 @@ impl Commits {
         let servers = self.servers.len();
         let server = &self.servers[node];
         // No proof is needed while nothing is committed, or if the leader is a majority by itself.
-        if index <= logs.origin().max(server.counted) || leader_commit <= server.learnt || servers == 1 {
+        let justified = logs.origin().max(server.counted);
+        if leader_commit <= justified.max(server.learnt) || servers == 1 {
+            return;
+        }
+        if index <= justified {
+            out.gap(Gap::Lenient(Leniency::CommitAsCount), request.at.line, "");
             return;
         }
         // The commit is not justified. The followers' confirmations show which rule it breaks, and are the evidence.

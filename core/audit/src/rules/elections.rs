@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::catalog::{ELECTION_MAJORITY, ELECTION_SAFETY, ONE_VOTE_PER_TERM, VOTE_IS_DURABLE};
 use super::gap::Gap;
 use super::verdicts::{Diagnosis, Subject, Verdicts};
-use super::{At, Envelope, Exchange, crashed};
+use super::{At, Envelope, Exchange, Leniency, crashed};
 use crate::message::Message;
 
 const DEPOSED_LEADER_SENDS: &str = "A deposed leader goes on sending, with its new term. Where this request is built, \
@@ -19,6 +19,10 @@ pub(super) struct Elections {
     grants: BTreeMap<(i64, usize), BTreeMap<usize, At>>,
     /// The first server that acted as the leader of each term.
     leaders: BTreeMap<i64, (usize, At)>,
+    /// Whether a candidate has asked itself for its vote, as in Raft's TLA+ specification. It may then refuse.
+    asks_itself: bool,
+    /// Whether a server has granted two votes in a term, neither of which is merely implied.
+    has_double_grant: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -26,6 +30,8 @@ struct Vote {
     voter: usize,
     candidate: usize,
     at: At,
+    /// Whether only a request for votes shows it.
+    is_implied: bool,
 }
 
 impl Vote {
@@ -41,7 +47,13 @@ impl Vote {
 
 impl Elections {
     pub(super) fn new(servers: usize) -> Elections {
-        Elections { votes: vec![BTreeMap::new(); servers], grants: BTreeMap::new(), leaders: BTreeMap::new() }
+        Elections {
+            votes: vec![BTreeMap::new(); servers],
+            grants: BTreeMap::new(),
+            leaders: BTreeMap::new(),
+            asks_itself: false,
+            has_double_grant: false,
+        }
     }
 
     pub(super) fn has_leader(&self) -> bool {
@@ -67,14 +79,31 @@ impl Elections {
         }
         let Envelope { src, at, .. } = *request;
         match (request.message, request.message.term()) {
+            (Message::RequestVote(_), _) if self.asks_itself => {}
+            (Message::RequestVote(_), _) if request.dest == src => self.forget_implied_votes(at, out),
             (Message::RequestVote(_), Some(term)) => {
-                self.record_vote(term, Vote { voter: src, candidate: src, at }, crash, out)
+                self.record_vote(term, Vote { voter: src, candidate: src, at, is_implied: true }, crash, out)
             }
-            (Message::AppendEntries(_), Some(term)) => self.check_leader(term, src, "AppendEntries", at, out),
+            (Message::AppendEntries(_), Some(term)) => {
+                self.check_leader(term, src, "AppendEntries", at, crash, out)
+            }
             (Message::InstallSnapshot(_), Some(term)) => {
-                self.check_leader(term, src, "InstallSnapshot", at, out)
+                self.check_leader(term, src, "InstallSnapshot", at, crash, out)
             }
             _ => {}
+        }
+    }
+
+    /// Stops assuming that a candidate has voted for itself, and withdraws the findings that rest on it.
+    fn forget_implied_votes(&mut self, at: At, out: &mut Verdicts) {
+        self.asks_itself = true;
+        out.gap(Gap::Lenient(Leniency::OwnVote), at.line, "");
+        for votes in &mut self.votes {
+            votes.retain(|_, vote| !vote.is_implied);
+        }
+        if !self.has_double_grant {
+            out.findings
+                .retain(|finding| ![ONE_VOTE_PER_TERM.name, VOTE_IS_DURABLE.name].contains(&finding.rule));
         }
     }
 
@@ -86,7 +115,7 @@ impl Elections {
         {
             self.record_vote(
                 asked.term,
-                Vote { voter: answer.src, candidate: request.src, at: answer.at },
+                Vote { voter: answer.src, candidate: request.src, at: answer.at, is_implied: false },
                 *crash,
                 out,
             );
@@ -135,6 +164,7 @@ impl Elections {
         if earlier.candidate == vote.candidate || is_undone {
             return;
         }
+        self.has_double_grant |= !earlier.is_implied && !vote.is_implied;
         let rule = if crash.is_some() { VOTE_IS_DURABLE } else { ONE_VOTE_PER_TERM };
         out.broken(rule, vote.at, Subject::server(vote.voter), |names| {
             let mut proof = vec![earlier.evidence(term, names), vote.evidence(term, names)];
@@ -146,11 +176,24 @@ impl Elections {
     }
 
     /// Checks that a server which acts as the leader of a term was elected, and is the only one.
-    fn check_leader(&mut self, term: i64, node: usize, rpc: &str, at: At, out: &mut Verdicts) {
+    fn check_leader(
+        &mut self,
+        term: i64,
+        node: usize,
+        rpc: &str,
+        at: At,
+        crash: Option<At>,
+        out: &mut Verdicts,
+    ) {
         let (first, since) = *self.leaders.entry(term).or_insert((node, at));
         let was_checked = first == node && since != at;
         if was_checked {
             return;
+        }
+        // A leader that is one vote short without its own has voted for itself.
+        let others = self.grants.get(&(term, node)).map_or(0, BTreeMap::len);
+        if self.asks_itself && others == self.votes.len() / 2 {
+            self.record_vote(term, Vote { voter: node, candidate: node, at, is_implied: false }, crash, out);
         }
         self.check_majority(term, node, rpc, at, out);
         if first != node {
@@ -186,7 +229,10 @@ impl Elections {
             diagnosis.proof.push((at, led));
             let was_candidate = self.votes[node].get(&term).is_some_and(|vote| vote.candidate == node);
             let led_before = self.leaders.range(..term).rfind(|(_, (leader, _))| *leader == node);
-            if !was_candidate && let Some((earlier, (_, since))) = led_before {
+            if !was_candidate
+                && !self.asks_itself
+                && let Some((earlier, (_, since))) = led_before
+            {
                 let text = format!("{name} led term {earlier}; it never asked for votes in term {term}");
                 diagnosis.suspect(DEPOSED_LEADER_SENDS, (*since, text));
             }

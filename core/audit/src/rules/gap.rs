@@ -1,16 +1,20 @@
 //! What keeps the rules from judging a part of a log.
 
 use super::catalog::{Basis, RULES};
+use super::leniency::Leniency;
 use crate::report::Finding;
 
 /// A reason why some rules cannot be judged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Gap {
+    ClockRestart,
     LateStart,
     Membership,
+    UnlistedServer,
     UnlinkedAnswer,
     NoAnswerArrives,
     Guess,
+    AssumedZero,
     NoLastLog,
     NoCommitIndex,
     VagueVote,
@@ -24,6 +28,8 @@ pub(crate) enum Gap {
     UnknownMessage,
     UnknownOperation,
     Undecided,
+    Lenient(Leniency),
+    JoinedLines,
     CutLine,
 }
 
@@ -32,10 +38,13 @@ impl Gap {
     pub(super) fn hides(self, basis: Basis) -> bool {
         use Basis::*;
         match self {
+            Gap::ClockRestart => true,
             Gap::LateStart => matches!(basis, Votes | Replicas | Received | Clients),
             Gap::Membership | Gap::UnlinkedAnswer | Gap::NoAnswerArrives => matches!(basis, Votes | Replicas),
-            Gap::HiddenLog | Gap::Contradiction => matches!(basis, Replicas | Confirmed | Received),
-            Gap::MisnumberedEntry | Gap::OwnNumbering => {
+            Gap::HiddenLog | Gap::UnlistedServer | Gap::Contradiction => {
+                matches!(basis, Replicas | Confirmed | Received)
+            }
+            Gap::MisnumberedEntry | Gap::OwnNumbering | Gap::AssumedZero => {
                 matches!(basis, Replicas | Confirmed | Received | Indexes)
             }
             Gap::Ghost | Gap::Wipe => matches!(basis, Cluster | Indexes | Clients),
@@ -47,6 +56,8 @@ impl Gap {
             | Gap::VoteIndexes
             | Gap::UnknownMessage
             | Gap::Undecided
+            | Gap::Lenient(_)
+            | Gap::JoinedLines
             | Gap::CutLine => false,
         }
     }
@@ -64,6 +75,7 @@ impl Gap {
                 | Gap::Membership
                 | Gap::NoAnswerArrives
                 | Gap::Guess
+                | Gap::AssumedZero
                 | Gap::MisnumberedEntry
                 | Gap::OwnNumbering
         )
@@ -72,6 +84,18 @@ impl Gap {
     /// Says what was not checked, and why. `name` is the field, type or server that showed the gap.
     pub(super) fn sentence(self, line: u64, name: &str) -> String {
         match self {
+            Gap::ClockRestart => format!(
+                "All rules from line {line} on: the clock \"t_us\" starts again there. Put each run into a file of its \
+                 own, and give it one clock."
+            ),
+            Gap::UnlistedServer => format!(
+                "Logs and commits from line {line} on, and the messages of \"{name}\": it is not among the \"nodes\" of \
+                 the first line."
+            ),
+            Gap::AssumedZero => format!(
+                "Logs and commits: \"{name}\" in line {line} may be a field of the paper that no message seems to \
+                 have. Name it in the mapping file, or list it under \"ignore\"."
+            ),
             Gap::LateStart => format!(
                 "Majorities, the origin of entries, and clients: the log does not begin with the first election of \
                  empty servers (line {line})."
@@ -139,6 +163,10 @@ impl Gap {
             Gap::Undecided => format!(
                 "Some answers to clients, first at line {line}: too many requests for one key had no definite answer."
             ),
+            Gap::Lenient(leniency) => leniency.sentence(line, name),
+            Gap::JoinedLines => {
+                format!("Line {line}: it has several events. End each event with a line break.")
+            }
             Gap::CutLine => format!("Line {line}: it is cut off."),
         }
     }

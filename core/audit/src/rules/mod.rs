@@ -10,7 +10,8 @@
 //! | `clients` | linearizability |
 //! | `hints` | symptoms that depend on timing |
 //!
-//! `causes`, `late_answers` and `witness` explain a finding, and `summary` a run without one.
+//! `causes`, `late_answers` and `witness` explain a finding, and `summary` a run without one. `gap` and
+//! `leniency` say what was not checked.
 //!
 //! A recorder sees a message some time after it was built, and a delivery some time before it is handled. So every
 //! rule assumes no more than this:
@@ -32,6 +33,7 @@ mod gap;
 mod hints;
 mod late_answers;
 mod leader_logs;
+mod leniency;
 mod server_logs;
 mod summary;
 mod terms;
@@ -40,6 +42,7 @@ mod witness;
 
 pub(crate) use gap::Gap;
 pub(crate) use leader_logs::LeaderLogs;
+pub(crate) use leniency::Leniency;
 
 use std::fmt;
 
@@ -54,7 +57,7 @@ use terms::{TermFloor, Terms};
 use verdicts::{Diagnosis, Subject, Verdicts};
 
 use crate::message::Message;
-use crate::read::{Asked, Decoded, Details, Json, Link};
+use crate::read::{Asked, Decoded, Details, Json, Link, printable};
 use crate::report::{Finding, seconds};
 
 /// A line of the log, and its time.
@@ -83,6 +86,8 @@ pub(crate) struct Envelope {
     pub(crate) ghost: bool,
     pub(crate) message: Message,
     details: Details,
+    /// The name of the field that holds [`Details::log_end`].
+    log_end_field: Box<str>,
     /// Its latest delivery.
     pub(crate) delivered: Option<At>,
     /// For a request, its first delivery since the receiver last started.
@@ -156,7 +161,7 @@ pub(crate) struct Judge {
     processes: Vec<Process>,
     /// Whether an answer of one server has reached another. Until then, the recorder may be one that leaves such
     /// deliveries out, and every leader would seem to lack its majority.
-    has_delivered_answer: bool,
+    pub(crate) has_delivered_answer: bool,
     terms: Terms,
     elections: Elections,
     server_logs: ServerLogs,
@@ -233,6 +238,7 @@ impl Judge {
             ghost: ghost || process.is_down || is_from_before_crash,
             message: decoded.message,
             details: decoded.details,
+            log_end_field: printable(decoded.log_end_field).into(),
             delivered: None,
             arrival: None,
         };
@@ -343,7 +349,14 @@ impl Judge {
         self.has_delivered_answer |= answer.src != answer.dest;
         self.elections.answer_delivered(request, answer, at);
         self.hints.answer_delivered(request, answer, at);
-        self.commits.answer_delivered(request, answer, at, &self.server_logs, &self.leader_logs);
+        self.commits.answer_delivered(
+            request,
+            answer,
+            at,
+            &self.server_logs,
+            &self.leader_logs,
+            &mut self.verdicts,
+        );
     }
 
     pub(crate) fn crash(&mut self, at: At, node: usize) {
@@ -443,6 +456,9 @@ impl Judge {
         }
         if !self.clients.has_requests() {
             absent.push("What clients see: the log has no read, write or cas.");
+        } else if !self.clients.has_results() {
+            absent
+                .push("What clients see: the log delivers no result that the judge can read to any client.");
         }
         absent.push(
             "What messages do not show: timers, the content of snapshots, and the commit index of followers.",

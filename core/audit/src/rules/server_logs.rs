@@ -13,7 +13,7 @@ use super::causes::{Loss, Past};
 use super::gap::Gap;
 use super::leader_logs::LeaderLogs;
 use super::verdicts::{Diagnosis, Subject, Verdicts};
-use super::{At, Envelope, Exchange};
+use super::{At, Envelope, Exchange, Leniency};
 use crate::message::{Append, Message, Position, VoteRequest};
 
 // These limits keep the time of an audit linear. Beyond them, the judge assumes what speaks for the server.
@@ -24,7 +24,7 @@ const LATER_LEADERS_MAX: usize = 32;
 #[derive(Debug)]
 pub(super) struct ServerLogs {
     servers: Vec<ServerLog>,
-    /// Whether the program has refused a heartbeat that fits every log, and accepted none. It leaves `success` unset.
+    /// Whether the program has refused a heartbeat for no visible reason, and accepted none. It leaves `success` unset.
     refuses_heartbeats: Option<bool>,
 }
 
@@ -327,7 +327,7 @@ impl ServerLogs {
     /// For example, a follower has confirmed entry 5, and then refuses a request of the same leader that follows
     /// entry 4. Each step below rules out one harmless explanation.
     fn check_refusal(
-        &self,
+        &mut self,
         exchange: &Exchange<'_>,
         append: Append,
         counted: i64,
@@ -349,7 +349,7 @@ impl ServerLogs {
         let shows_its_age =
             request.details.is_numbered || log.commit.is_some_and(|commit| append.leader_commit < commit);
         let cannot_pass_for_stale = match append.entries() {
-            0 => is_newest && self.refuses_heartbeats != Some(true),
+            0 => is_newest,
             _ => (is_newest || !shows_its_age) && !self.may_hold(node, last, logs),
         };
         // Others refuse everything while they install a snapshot.
@@ -362,19 +362,17 @@ impl ServerLogs {
             && (compacted + 1..=confirmed.entry.index).contains(&prev_log.index)
         {
             confirmed.got_shorter |= log.confirmed.get(&term).is_some_and(|now| now.got_shorter);
+            let loss = log.loss(prev_log, confirmed, *crash);
+            let lacks_cause = || !has_cause(&Past::of(node, "", messages, logs), &loss);
+            if append.entries() == 0 && *self.refuses_heartbeats.get_or_insert_with(lacks_cause) {
+                out.gap(Gap::Lenient(Leniency::RefusedHeartbeat), answer.at.line, "");
+                return;
+            }
             let action = format!(
                 "refused an AppendEntries that follows entry {}, so it lacked that entry",
                 prev_log.index
             );
-            report_loss(
-                answer,
-                &action,
-                confirmed,
-                &log.loss(prev_log, confirmed, *crash),
-                messages,
-                logs,
-                out,
-            );
+            report_loss(answer, &action, confirmed, &loss, messages, logs, out);
         }
     }
 }
@@ -439,6 +437,13 @@ impl ServerLog {
 fn may_bring(append: &Append, entry: Position, logs: &LeaderLogs) -> bool {
     (append.prev_log.index + 1..=append.last.index).contains(&entry.index)
         && !logs.conflict(entry, append.last)
+}
+
+/// Returns whether anything has happened to a server that can have cost it the entry.
+fn has_cause(past: &Past<'_>, loss: &Loss) -> bool {
+    let mut diagnosis = Diagnosis::of(Vec::new());
+    past.explain_loss(loss, &mut diagnosis);
+    !diagnosis.causes.is_empty()
 }
 
 /// Reports that the sender of a message has lost an entry. What happened to it in between names the rule.

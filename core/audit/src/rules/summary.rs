@@ -97,7 +97,10 @@ impl Judge {
     /// Says how far the entries and the commit index got. Returns `None` if no leader sent anything, or if the
     /// messages do not show the logs reliably.
     fn replication(&self) -> Option<String> {
-        if !self.verdicts.trusts_indexes() || self.verdicts.has(Gap::HiddenLog) {
+        if !self.verdicts.trusts_indexes()
+            || self.verdicts.has(Gap::HiddenLog)
+            || self.verdicts.has(Gap::UnlistedServer)
+        {
             return None;
         }
         let (_, first) = self.appends().next()?;

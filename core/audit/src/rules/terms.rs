@@ -6,7 +6,7 @@ use std::mem::{Discriminant, discriminant};
 
 use super::catalog::{HIGHER_TERM_ADOPTED, STALE_TERM_REJECTED, TERM_IS_DURABLE, TERM_NEVER_DECREASES};
 use super::verdicts::{Subject, Verdicts};
-use super::{At, Envelope, Exchange, crashed};
+use super::{At, Envelope, Exchange, Gap, Leniency, crashed};
 use crate::message::Message;
 
 /// A term that a server has reached.
@@ -108,7 +108,12 @@ impl Terms {
             (None, Some(term)) => {
                 (STALE_TERM_REJECTED, format!("accepted it, although it is of term {term}"))
             }
-            (None, None) => return,
+            (None, None) => {
+                if answer.message.term().is_some_and(|term| term < floor.term) {
+                    out.gap(Gap::Lenient(Leniency::RepeatedTerm), answer.at.line, "");
+                }
+                return;
+            }
         };
         let rule = if crash.is_some() { TERM_IS_DURABLE } else { rule };
         out.broken(rule, answer.at, Subject::server(answer.src), |names| {

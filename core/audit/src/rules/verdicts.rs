@@ -9,14 +9,17 @@ use super::catalog::Rule;
 use super::gap::Gap;
 use crate::report::{Evidence, Finding, Hint};
 
+/// How many fields or types a report names for one kind of leniency.
+const LENIENT_NAMES_MAX: usize = 5;
+
 #[derive(Debug, Default)]
 pub(crate) struct Verdicts {
     /// The names of the servers and then of the clients, as a report shows them.
     pub(crate) names: Vec<String>,
     pub(crate) findings: Vec<Finding>,
     pub(crate) hints: Vec<Hint>,
-    /// The first line that showed each gap, and the name that it is about.
-    gaps: BTreeMap<Gap, (u64, String)>,
+    /// The first line that showed each gap, and the name that it is about. A leniency may have several names.
+    gaps: BTreeMap<Gap, Vec<(u64, String)>>,
 }
 
 /// The server that broke a rule, and the index of the entry at issue, as far as the messages show them.
@@ -132,20 +135,29 @@ impl Verdicts {
         node: usize,
         text: impl FnOnce(&str) -> String,
     ) {
-        if !self.hints.iter().any(|hint| hint.rule == rule) {
+        if !self.has(Gap::ClockRestart) && !self.hints.iter().any(|hint| hint.rule == rule) {
             let node = self.names[node].clone();
             self.hints.push(Hint { rule, line: at.line, t_us: at.t_us, text: text(&node), node, cause });
         }
     }
 
     pub(crate) fn gap(&mut self, gap: Gap, line: u64, name: &str) {
-        if self.has(gap) {
+        let names_max = if matches!(gap, Gap::Lenient(_)) { LENIENT_NAMES_MAX } else { 1 };
+        let known = self.gaps.entry(gap).or_default();
+        if known.len() >= names_max || known.iter().any(|(_, known)| known == name) {
             return;
         }
-        self.gaps.insert(gap, (line, name.to_owned()));
+        known.push((line, name.to_owned()));
         if gap.reaches_back() {
             self.findings.retain(|finding| !gap.hides_finding(finding));
         }
+    }
+
+    /// Withdraws all that was found since the clock started again at `line`, and accepts nothing more.
+    pub(crate) fn clock_restarted(&mut self, line: u64) {
+        self.gap(Gap::ClockRestart, line, "");
+        self.findings.retain(|finding| finding.line < line);
+        self.hints.retain(|hint| hint.line < line);
     }
 
     pub(super) fn has(&self, gap: Gap) -> bool {
@@ -154,16 +166,20 @@ impl Verdicts {
 
     /// Returns whether the indexes of the program mean what they do in Figure 2, as far as the log shows.
     pub(super) fn trusts_indexes(&self) -> bool {
-        !self.has(Gap::MisnumberedEntry) && !self.has(Gap::OwnNumbering)
+        !self.has(Gap::MisnumberedEntry) && !self.has(Gap::OwnNumbering) && !self.has(Gap::AssumedZero)
     }
 
     /// Returns the first line that showed the gap.
     pub(crate) fn line_of(&self, gap: Gap) -> Option<u64> {
-        self.gaps.get(&gap).map(|(line, _)| *line)
+        self.gaps.get(&gap)?.first().map(|(line, _)| *line)
     }
 
     pub(super) fn gaps(&self) -> Vec<String> {
-        self.gaps.iter().map(|(gap, (line, name))| gap.sentence(*line, name)).collect()
+        let mut sentences = Vec::new();
+        for (gap, places) in &self.gaps {
+            sentences.extend(places.iter().map(|(line, name)| gap.sentence(*line, name)));
+        }
+        sentences
     }
 }
 

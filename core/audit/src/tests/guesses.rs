@@ -15,7 +15,7 @@ fn votes(first: Value, second: Value) -> String {
 }
 
 /// Returns the mapping that the refusal of this log proposes.
-fn proposed(log: &str, mapping: &str) -> String {
+pub(super) fn proposed(log: &str, mapping: &str) -> String {
     let error = audit_with(log.as_bytes(), mapping).expect_err(log);
     assert!(error.needs_mapping, "{error}");
     error.problem[error.problem.find('{').expect("a mapping")..].to_owned()
@@ -82,7 +82,10 @@ fn a_proposed_mapping_covers_the_whole_log_and_keeps_the_given_one() {
     ];
     let log = names.iter().fold(script.text(), |log, (ours, theirs)| log.replace(ours, theirs));
     let mapping = proposed(&log, r#"{"entry": {"command": "payload"}}"#);
-    assert_eq!(audit_with(log.as_bytes(), &mapping), Ok(script.report()), "{mapping}");
+    let mut report = audit_with(log.as_bytes(), &mapping).expect(&mapping);
+    // An answer needs no term, and a similar name may be that of a conflicting entry's term. So none is proposed.
+    assert!(report.unchecked.remove(0).contains("has not read \"Epoch\""), "{report:#?}");
+    assert_eq!(report, script.report(), "{mapping}");
 }
 
 #[test]

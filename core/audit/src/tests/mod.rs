@@ -10,6 +10,7 @@ mod reading;
 mod rules;
 mod script;
 mod simulated;
+mod unread;
 mod unusual;
 
 use crate::{Audit, Mapping, ReadError, Report};

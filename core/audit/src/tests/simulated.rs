@@ -1,4 +1,4 @@
-//! The simulator proves the judge: correct Raft raises no alarm, and the manual says which left-out rules do.
+//! The simulator proves the judge: correct Raft raises no alarm, and `revealed.md` lists the left-out rules that do.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use mini_raft_sim::scenario_runner::play;
 use mini_raft_sim::swarm::{draw, draw_without};
 use mini_raft_sweep::short_or_full;
 
-use super::{MANUAL, audit};
+use super::audit;
 use crate::MessageWriter;
 
 /// Moves sends later and deliveries earlier, as a recorder may see them. Nothing passes a crash or a restart, and no
@@ -40,7 +40,10 @@ fn shuffled(log: &str, seed: u64) -> String {
             position = next;
         }
     }
-    lines.iter().flat_map(|(line, _)| [line, "\n"]).collect()
+    // The recorder writes the time at which it sees an event, so the first field of each line stays in its place.
+    let times = log.lines().filter_map(|line| line.split_once(','));
+    let events = lines.iter().filter_map(|(line, _)| line.split_once(','));
+    times.zip(events).flat_map(|((time, _), (_, event))| [time, ",", event, "\n"]).collect()
 }
 
 fn raises_no_alarm(scenario: &Scenario) {
@@ -49,8 +52,15 @@ fn raises_no_alarm(scenario: &Scenario) {
         let report = audit(log);
         assert_eq!(report.findings, [], "{}, {how}", scenario.name);
         // These would mean that the judge has stopped looking.
-        for reason in ["reply_to", "contradict", "may bring", "could mark", "after its crash", "differently"]
-        {
+        for reason in [
+            "reply_to",
+            "contradict",
+            "may bring",
+            "could mark",
+            "after its crash",
+            "differently",
+            "starts again",
+        ] {
             assert!(
                 !report.unchecked.concat().contains(reason),
                 "{}, {how}: {:?}",
@@ -104,7 +114,7 @@ const SEEDS: &[(Rule, u64)] = &[
 ];
 
 #[test]
-fn the_manual_says_which_left_out_rules_the_messages_reveal() {
+fn left_out_rules_give_their_expected_findings() {
     let mut rows: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for rule in Rule::ALL {
         let counterexamples = [Aim::Law, Aim::Harm].into_iter().filter_map(|aim| stored(*rule, aim));
@@ -118,5 +128,6 @@ fn the_manual_says_which_left_out_rules_the_messages_reveal() {
         finding => format!("| `{finding}` | {} |\n", rules.join(", ")),
     };
     let table: String = rows.iter().map(row).collect();
-    assert!(MANUAL.contains(&format!("|---|---|\n{table}")), "docs/audit.md needs these rows:\n{table}");
+    let expected = include_str!("revealed.md");
+    assert!(expected.ends_with(&format!("|---|---|\n{table}")), "revealed.md needs these rows:\n{table}");
 }

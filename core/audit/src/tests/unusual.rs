@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::script::*;
 
-fn without(mut body: Value, names: &[&str]) -> Value {
+pub(super) fn without(mut body: Value, names: &[&str]) -> Value {
     body.as_object_mut().expect("a message").retain(|name, _| !names.contains(&name.as_str()));
     body
 }

@@ -269,14 +269,16 @@ impl Results {
 
     /// What could not be checked. A sentence that applies to only some tests names them.
     fn unchecked(&self) -> Vec<String> {
-        let mut tests: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+        // A field of the program shows in every test, each time in another line. One of those sentences is enough.
+        let mut groups: BTreeMap<String, BTreeMap<&str, &str>> = BTreeMap::new();
         for (run, _, report) in self.reports() {
             for sentence in &report.unchecked {
-                tests.entry(sentence).or_default().insert(&run.test);
+                groups.entry(without_line_numbers(sentence)).or_default().insert(&run.test, sentence);
             }
         }
         for run in self.kept.iter().filter(|run| !run.refused.is_empty()) {
-            tests.entry("All rules: the log cannot be read.").or_default().insert(&run.test);
+            let sentence = "All rules: the log cannot be read.";
+            groups.entry(sentence.to_owned()).or_default().insert(&run.test, sentence);
         }
         let mut sentences = Vec::new();
         if !self.never_run.is_empty() {
@@ -284,15 +286,28 @@ impl Results {
             let names = self.never_run.join(", ");
             sentences.push(format!("{count} never ran, because the run ended early: {names}."));
         }
-        for (sentence, tests) in tests {
-            sentences.push(match (tests.len(), tests.first()) {
-                (count, _) if count == self.counts.len() => sentence.to_owned(),
-                (1, Some(test)) => format!("{sentence} (Only in {test}.)"),
-                (count, _) => format!("{sentence} (In {count} of {} tests.)", self.counts.len()),
+        let all = self.counts.len();
+        for tests in groups.values() {
+            let Some((test, &sentence)) = tests.first_key_value() else { continue };
+            let lines_differ = tests.values().any(|other| *other != sentence);
+            sentences.push(match tests.len() {
+                count if lines_differ => {
+                    format!("{sentence} (In {count} of {all} tests; this line is in {test}.)")
+                }
+                count if count == all => sentence.to_owned(),
+                1 => format!("{sentence} (Only in {test}.)"),
+                count => format!("{sentence} (In {count} of {all} tests.)"),
             });
         }
         sentences
     }
+}
+
+fn without_line_numbers(sentence: &str) -> String {
+    sentence
+        .split("line ")
+        .map(|part| part.trim_start_matches(|character: char| character.is_ascii_digit()))
+        .collect()
 }
 
 /// Whether a log has a list of objects, which is how entries look under any name.

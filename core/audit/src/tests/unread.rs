@@ -1,0 +1,252 @@
+//! The judge admits what it has not understood, and accuses nobody on the strength of it.
+
+use serde_json::{Value, json};
+
+use super::guesses::proposed;
+use super::script::*;
+use super::unusual::without;
+use super::{audit, audit_with};
+
+fn elected() -> Script {
+    let mut script = Script::new();
+    script.elect("a", "b", 1, (0, 0));
+    script
+}
+
+#[track_caller]
+fn assert_finds(script: &Script, mapping: &str, rule: &str) {
+    let report = audit_with(script.text().as_bytes(), mapping).expect(mapping);
+    assert_eq!(report.findings.first().map(|finding| finding.rule), Some(rule), "{report:#?}");
+}
+
+/// Asserts that the report names the field which hides a broken rule, and that its advice uncovers the rule.
+#[track_caller]
+fn assert_hidden_by(script: &Script, field: &str, rule: &str) {
+    script.is_unchecked(&format!("\"{field}\""));
+    assert_finds(script, &json!({"ignore": [field]}).to_string(), rule);
+}
+
+#[track_caller]
+fn assert_needs_change(log: &str, change: &str) {
+    let error = audit_with(log.as_bytes(), "{}").expect_err(change);
+    assert!(error.problem.contains(change) && !error.needs_mapping, "{error}");
+}
+
+#[test]
+fn a_field_that_weakens_a_success_is_named() {
+    for (name, value) in
+        [("Seen", json!(true)), ("match_index", json!(0)), ("next", json!(2)), ("Stored", json!(1))]
+    {
+        let mut script = elected();
+        script.ask("a", "b", append(1, (0, 0), &[1, 1], 0), with(success(1, true), name, value));
+        script.send("b", "c", vote(2, (1, 1)));
+        assert_hidden_by(&script, name, "matching-kept");
+    }
+}
+
+#[test]
+fn a_field_that_weakens_a_request_is_named() {
+    let mut marked = Script::replicated();
+    marked.ask("a", "c", with(append(1, (2, 1), &[], 0), "heartbeat", json!(true)), success(1, true));
+    assert_hidden_by(&marked, "heartbeat", "prev-log-checked");
+
+    let mut numbered = Script::replicated();
+    let overtaken = numbered.send("a", "b", with(append(1, (2, 1), &[1], 0), "Seq", json!(1)));
+    numbered.ask("a", "b", append(1, (2, 1), &[], 0), success(1, true));
+    numbered.deliver(overtaken);
+    numbered.answer(overtaken, success(1, false));
+    assert_hidden_by(&numbered, "Seq", "matching-kept");
+}
+
+#[test]
+fn a_number_that_excuses_a_commit_is_named() {
+    let mut told = Script::replicated();
+    told.tell("b", "a", json!({"type": "stats", "queue": 1, "note": "8"}));
+    told.tell("b", "a", json!({"type": "stats", "load": 9}));
+    told.send("a", "b", append(1, (2, 1), &[1], 3));
+    assert_hidden_by(&told, "load", "commit-majority");
+
+    let mut reported = Script::replicated();
+    reported.tell("a", "b", append(1, (2, 1), &[1], 0));
+    reported.ask("a", "b", append(1, (2, 1), &[], 0), with(success(1, true), "LogLen", json!(3)));
+    reported.send("a", "b", append(1, (3, 1), &[], 3));
+    assert_hidden_by(&reported, "LogLen", "commit-majority");
+}
+
+#[test]
+fn a_commit_index_is_taken_for_a_count_only_if_there_is_an_entry_zero() {
+    let mut script = elected();
+    script.send("a", "b", append(1, (-1, 0), &[], 0));
+    let mut from_zero = script.clone();
+    let line = script.send("a", "b", append(1, (0, 0), &[1], 1));
+    script.breaks("commit-majority", line);
+    from_zero.ask("a", "b", append(1, (-1, 0), &[1], 0), success(1, true));
+    from_zero.send("a", "b", append(1, (0, 1), &[], 1));
+    from_zero.is_unchecked("too high by one");
+}
+
+#[test]
+fn an_unread_term_is_named() {
+    let mut script = Script::replicated();
+    script.ask("a", "b", append(1, (2, 1), &[1], 0), json!({"Era": 1, "success": false}));
+    script.is_unchecked("\"Era\"");
+    assert_finds(&script, r#"{"append_entries_reply": {"term": "Era"}}"#, "matching-kept");
+}
+
+#[test]
+fn what_clients_say_and_hear_in_other_words_is_named() {
+    let read = json!({"type": "read", "key": 0});
+    let cas = json!({"type": "cas", "key": 0, "from": 5, "to": 6});
+    for (request, answer, name) in [
+        (read.clone(), json!({"type": "got", "value": 7}), "got"),
+        (read, json!({"type": "read_ok", "val": 1}), "val"),
+        (cas, json!({"type": "cas_ok", "swapped": false}), "swapped"),
+        (json!({"type": "cas", "key": 0, "old": 1, "to": 2}), json!({"type": "cas_ok"}), "cas"),
+    ] {
+        let mut script = Script::new();
+        script.ask(
+            "client",
+            "a",
+            json!({"type": "write", "key": 0, "value": 1}),
+            json!({"type": "write_ok"}),
+        );
+        script.ask("client", "a", request, answer);
+        script.is_unchecked(&format!("\"{name}\""));
+    }
+}
+
+#[test]
+fn a_refused_heartbeat_without_a_cause_counts_only_if_the_program_accepts_heartbeats() {
+    let heartbeat = append(1, (2, 1), &[], 0);
+    let mut script = Script::replicated();
+    script.ask("a", "b", heartbeat.clone(), success(1, false));
+    script.is_unchecked("Refusals of heartbeats");
+    script.ask("a", "b", heartbeat.clone(), success(1, true));
+    let line = script.ask("a", "b", heartbeat, success(1, false));
+    script.breaks("matching-kept", line);
+}
+
+#[test]
+fn a_candidate_that_asks_itself_has_voted_only_once_it_grants_or_needs_its_vote() {
+    let mut script = Script::new();
+    script.elect("a", "c", 1, (0, 0));
+    script.elect("b", "a", 1, (0, 0));
+    let own_request = script.tell("a", "a", vote(1, (0, 0)));
+    script.is_unchecked("RequestVote to itself");
+    let mut leads = script.clone();
+    let line = script.answer(own_request, granted(1, true));
+    script.breaks("one-vote-per-term", line);
+    let line = leads.send("a", "c", append(1, (0, 0), &[], 0));
+    leads.breaks("one-vote-per-term", line);
+}
+
+#[test]
+fn nothing_is_judged_after_the_clock_has_started_again() {
+    let mut script = Script::replicated();
+    let second_run = script.lines.len();
+    let line = script.elect("c", "b", 1, (0, 0));
+    let set_back = |lines: std::ops::Range<usize>, by_us: u64| {
+        let mut script = script.clone();
+        for line in &mut script.lines[lines] {
+            line["t_us"] = json!(line["t_us"].as_u64().expect("a time") - by_us);
+        }
+        script
+    };
+    set_back(second_run..script.lines.len(), 750_000).is_unchecked("All rules from line 10 on");
+    // Neither a small step back nor a single old time is a new start.
+    set_back(second_run..script.lines.len(), 350_000).breaks("one-vote-per-term", line);
+    set_back(second_run + 1..second_run + 2, 900_000).breaks("one-vote-per-term", line);
+}
+
+#[test]
+fn lines_and_names_that_hide_all_of_raft_are_refused() {
+    let log = Script::replicated().text();
+    let (header, events) = log.split_once('\n').expect("a header");
+    assert_needs_change(&format!("{header}\n{}", events.replace('\n', "")), "line break");
+    assert_needs_change(
+        &format!("{header}\n{}", events.replace("\"b\"", "\"b:80\"")),
+        "\"b:80\" is not among",
+    );
+}
+
+#[test]
+fn a_type_that_hides_all_elections_or_all_replication_is_refused() {
+    let mut elections = Script::new();
+    elections.ask("a", "b", json!({"type": "Ballot", "term": 1}), granted(1, false));
+    elections.ask("a", "b", append(1, (0, 0), &[1], 0), success(1, true));
+    let mut replication = elected();
+    replication.send("c", "b", json!({"type": "Beat", "term": 1}));
+    for (script, kind) in [(elections, "request_vote"), (replication, "append_entries")] {
+        let mapping = proposed(&script.text(), "{}");
+        assert_finds(&script, &mapping.replace('…', kind), "election-majority");
+        assert!(audit_with(script.text().as_bytes(), &mapping.replace('…', "other")).is_ok());
+    }
+}
+
+#[test]
+fn a_program_that_only_votes_may_send_other_messages() {
+    let mut script = elected();
+    script.ask("a", "b", json!({"type": "ping", "seq": 1}), json!({"type": "pong"}));
+    script.tell("b", "a", json!({"type": "relay", "key": 1, "value": 2}));
+    script.is_unchecked("\"ping\"");
+}
+
+#[test]
+fn entries_in_unread_fields_are_refused_and_not_accused() {
+    let bare = |prev, commit| without(append(1, prev, &[], commit), &["entries"]);
+    let mut script = elected();
+    script.ask("a", "b", with(bare((0, 0), 0), "Item", json!("x")), success(1, true));
+    script.is_unchecked("\"Item\"");
+    script.ask("a", "b", bare((1, 1), 1), success(1, true));
+    assert_needs_change(&script.text(), "\"Item\"");
+}
+
+fn quote_numbers(value: &mut Value) {
+    match value {
+        Value::Number(number) => *value = json!(number.to_string()),
+        Value::Array(items) => items.iter_mut().for_each(quote_numbers),
+        Value::Object(fields) => fields.values_mut().for_each(quote_numbers),
+        _ => {}
+    }
+}
+
+#[test]
+fn numbers_may_be_strings() {
+    let mut script = Script::replicated();
+    script.elect("c", "b", 2, (0, 0));
+    let expected = script.report();
+    script.lines.iter_mut().for_each(quote_numbers);
+    assert_eq!(audit(&script.text()), expected);
+}
+
+#[test]
+fn no_mapping_is_proposed_where_none_can_help() {
+    let request = append(1, (2, 1), &[1], 0);
+    let renamed = with(without(request.clone(), &["prev_log_index"]), "BeforeIdx", json!(2));
+    for (request, change) in [
+        (with(request.clone(), "prev_log_index", json!(null)), "must be a whole number"),
+        (with(request.clone(), "entries", json!("AQ==")), "as a list"),
+        (with(request, "entries", json!([[1, "x"]])), "Log term as a field"),
+        (renamed, "under the same name"),
+    ] {
+        let mut script = Script::replicated();
+        script.send("a", "b", request);
+        assert_needs_change(&script.text(), change);
+    }
+}
+
+#[test]
+fn a_field_under_another_name_is_not_taken_for_an_omitted_zero() {
+    for (index, term, is_proposed) in [("LatestPos", "LatestTerm", true), ("P", "Q", false)] {
+        let mut script = Script::new();
+        script.ask("a", "b", json!({"type": "request_vote", "term": 1}), granted(1, true));
+        let first = without(append(1, (0, 0), &[1], 0), &["prev_log_index", "prev_log_term"]);
+        script.ask("a", "b", first, success(1, true));
+        script.send("b", "a", json!({"type": "request_vote", "term": 2, index: 1, term: 1}));
+        let mapping = proposed(&script.text(), "{}");
+        let report = audit_with(script.text().as_bytes(), &mapping).expect(&mapping);
+        assert_eq!(report.findings, []);
+        assert_eq!(mapping.contains(index), is_proposed);
+        assert_eq!(report.unchecked.concat().contains(&format!("\"{index}\"")), !is_proposed);
+    }
+}
