@@ -390,7 +390,10 @@ impl<R: Rules> Node<R> {
     ///
     /// The entry names the incarnation, so it was created after the loss. Because it is committed, it follows all
     /// entries that were committed with the lost disk's help, and this server has them again. Every later leader has the
-    /// entry too, so no candidate can win with a vote from before the loss.
+    /// entry too, so a campaign from before the loss cannot win with the lost disk's vote.
+    ///
+    /// But a candidate that has lost its own disk can campaign in the same term again, with a newer log. The driver must
+    /// keep the former vote from reaching it: see [`Config::lost_disk`](crate::Config::lost_disk).
     ///
     /// An uncommitted entry proves none of this. It may come from a deposed leader, whose log lacks entries that the
     /// lost disk acknowledged to a later one.

@@ -3,6 +3,8 @@
 //! The fields define the format of messages, as JSON and as compact bytes. So a change of a field needs a new version
 //! of that format. `core/sim/src/cluster/event_json/message.rs` has the names of the fields in traces, and
 //! `core/sim/src/scenario/event_like.rs` lists those that a check may name.
+//!
+//! The compact bytes go by position. So even a new field breaks a cluster that is updated while it runs.
 
 use std::sync::Arc;
 

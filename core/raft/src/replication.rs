@@ -202,6 +202,8 @@ impl<R: Rules> Node<R> {
     /// Another server may have an uncommitted configuration in which the learner votes. If only the learner got this
     /// term's entries, it would refuse that server for its older log, but never campaign itself: nobody might win. Once
     /// a majority of the voters has an entry of this term, one of them can win without the learner.
+    ///
+    /// This does not prevent every stall: see `tests/scenarios/limit_learner_that_led_blocks_elections.json`.
     fn sends_only_heartbeats_to(&self, to: NodeId) -> bool {
         let Role::Leader(leader) = &self.role else { return false };
         self.commit_index < leader.first_of_term

@@ -12,8 +12,9 @@ use crate::cluster::event::{Endpoint, Event, EventKind, NetworkPayload};
 ///
 /// A server has voted when its vote is on disk, when it has told the candidate, or when it wins an election as a
 /// candidate that counts its own vote. The vote stays valid when the disk is wiped, because the candidate still relies
-/// on it. Once a later configuration has admitted the server again, it is a new voter: its earlier votes decide no
-/// election any more.
+/// on it. Once a later configuration has admitted the server again, this check takes it for a new voter. An earlier
+/// vote can still elect a candidate that has lost its disk too (see `Config::lost_disk`). Only the other checks notice
+/// the harm of that.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Elections {
     leaders: BTreeMap<Term, NodeId>,
