@@ -33,5 +33,5 @@ pub const SETTINGS: [Setting; 11] = [
     setting("disk.sync_ms[1]", "… to", "ms; up to an hour"),
     setting("config.max_entries_per_append", "Entries in a message", "1 to 10,000"),
     setting("config.max_inflight", "Messages in flight", "0 (no pipelining) to 10,000"),
-    setting("config.snapshot_every", "Snapshot every", "entries; 0: never"),
+    setting("config.snapshot_every", "Snapshot every", "entries; 0: 100,000"),
 ];

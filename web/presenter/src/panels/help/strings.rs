@@ -63,7 +63,7 @@ pub const TRY: &[Phrase] = &[
     ),
     phrase!("Restart the server that is down: it keeps what was on its disk, and catches up."),
     phrase!(
-        "Choose “Isolate” in the leader's menu. It stays the leader of an old term, but cannot commit anything. \
+        "Choose “Isolate” in the leader's menu. It cannot commit anything, and with CheckQuorum it steps down. \
          The majority elects a new leader. Press “Heal all”, and see whose entries stay."
     ),
     phrase!(
