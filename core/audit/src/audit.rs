@@ -97,7 +97,8 @@ impl Audit {
         self.judge.findings().filter(move |finding| {
             let rests_on_guess = is_guessed && Gap::Guess.hides_finding(finding);
             let rests_on_zero = self.seen.gaps().any(|(gap, ..)| gap.hides_finding(finding));
-            !self.needs_mapping() && !rests_on_guess && !rests_on_zero
+            let rests_on_payload = self.coverage.hides_entries() && Gap::AssumedZero.hides_finding(finding);
+            !self.needs_mapping() && !rests_on_guess && !rests_on_zero && !rests_on_payload
         })
     }
 
@@ -367,13 +368,21 @@ impl Audit {
 
     /// Ends all judging if the clock has started again. `t_us` is the time as the log has it.
     fn watch_clock(&mut self, t_us: u64, kind: EventKind) {
-        let node = match kind {
-            EventKind::Send(message) => self.judge.messages[message].src,
-            EventKind::Deliver(message) => self.judge.messages[message].dest,
-            EventKind::Apply { node, .. } => node,
+        let messages = &self.judge.messages;
+        let (node, cause) = match kind {
+            EventKind::Send(message) => (messages[message].src, messages[message].reply_to),
+            EventKind::Deliver(message) => (messages[message].dest, Some(message)),
+            EventKind::Apply { node, .. } => (node, None),
             // The other lines may come from a tester with a clock of its own.
+            EventKind::Crash(node) | EventKind::Restart(node) => {
+                self.clock.crashed(node);
+                return;
+            }
             _ => return,
         };
+        if cause.is_some_and(|message| self.clock.is_straggler(t_us, messages[message].at.line)) {
+            return;
+        }
         self.clock.observe(self.now.line, t_us, node, self.judge.has_delivered_answer);
         if let Some(line) = self.clock.restart_before(self.now.line) {
             self.judge.verdicts.clock_restarted(line);
@@ -408,7 +417,7 @@ impl Audit {
                 self.mapping.propose(unreadable);
             }
         }
-        self.coverage.observe(at.line, send.name, &decoded, &mut self.judge);
+        self.coverage.observe(at.line, send.name, &decoded, &self.judge);
         self.judge.send(at, route, &decoded, send.body);
         if let Some(history) = &mut self.history {
             history.add_message(&self.judge.messages[position], send.name, &decoded.entries);

@@ -34,7 +34,7 @@ pub(crate) struct Coverage {
 
 impl Coverage {
     /// Notes a message of the type `name`, before the judge gets it.
-    pub(crate) fn observe(&mut self, line: u64, name: &str, decoded: &Decoded<'_>, judge: &mut Judge) {
+    pub(crate) fn observe(&mut self, line: u64, name: &str, decoded: &Decoded<'_>, judge: &Judge) {
         self.has_raft |= decoded.message.is_raft();
         let logs = &judge.leader_logs;
         let mut names_entry = false;
@@ -58,15 +58,13 @@ impl Coverage {
         if decoded.payload.len() > self.payload.as_ref().map_or(0, |(_, names)| names.len()) {
             self.payload = Some((line, decoded.payload.clone()));
         }
-        if let Some((line, names)) = &self.payload
-            && names_entry
-            && !self.has_entries
-            && judge.verdicts.line_of(Gap::LateStart).is_none()
-            && self.has_votes
-        {
-            self.needs_payload = true;
-            judge.verdicts.gap(Gap::HiddenLog, *line, names);
-        }
+        let began_empty = self.has_votes && judge.verdicts.line_of(Gap::LateStart).is_none();
+        self.needs_payload |= self.payload.is_some() && names_entry && began_empty;
+    }
+
+    /// Returns whether the servers have entries that only unread fields explain. A later readable entry ends that.
+    pub(crate) fn hides_entries(&self) -> bool {
+        self.needs_payload && !self.has_entries
     }
 
     fn observe_unknown(&mut self, line: u64, name: &str, decoded: &Decoded<'_>) {
@@ -94,7 +92,9 @@ impl Coverage {
         if let Some((line, names)) = &self.payload
             && !self.has_entries
         {
-            judge.verdicts.gap(Gap::Lenient(Leniency::PossibleEntry), *line, names);
+            let gap =
+                if self.needs_payload { Gap::AssumedZero } else { Gap::Lenient(Leniency::PossibleEntry) };
+            judge.verdicts.gap(gap, *line, names);
         }
     }
 

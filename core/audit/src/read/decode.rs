@@ -13,7 +13,7 @@ use super::names::{self, Field, mentions, plain};
 use super::printable;
 use super::proposal::{self, Unreadable};
 use super::seen::SeenFields;
-use super::unread::{INDEX_WORDS, SERIAL_WORDS, Unread};
+use super::unread::{INDEX_WORDS, SERIAL_WORDS, Unread, is_quoted_number};
 use crate::message::{Append, Message, Position, Snapshot, VoteRequest};
 use crate::rules::{Gap, Leniency};
 
@@ -113,11 +113,13 @@ pub(crate) fn decode<'a>(
     body: &'a Json<'a>,
     link: Link,
 ) -> Decoded<'a> {
+    let has_quoted_numbers =
+        seen.has_quoted_numbers || body.fields().iter().any(|(name, value)| is_quoted_number(name, value));
     let rest = body
         .fields()
         .iter()
         .filter(|(name, _)| !mapping.ignores(name))
-        .map(|(name, value)| Unread { name, plain: plain(name), value })
+        .map(|(name, value)| Unread::new(name, value, has_quoted_numbers))
         .filter(|field| !matches!(&*field.plain, "msgid" | "inreplyto"))
         .collect();
     let mut reader = Reader {
@@ -555,10 +557,6 @@ impl<'a> Reader<'a, '_> {
             self.note_hidden_log();
             self.note_gap(Gap::UnknownMessage, self.name);
         }
-        // Digits in a string are a client's data, unless the program writes its terms and indexes that way.
-        if !self.seen.has_quoted_numbers {
-            self.rest.retain(|field| field.value.text().is_none() || field.value.number().is_none());
-        }
         // Every name contains the empty word.
         self.note_possible_commit(&[""]);
         Message::Other
@@ -795,7 +793,7 @@ impl<'a> Reader<'a, '_> {
         let fields = self.rest.iter().filter(|field| mentions(&field.plain, words));
         fields
             .filter(|field| !field.plain.contains("term"))
-            .filter_map(|field| Some((field.value.number()?, field.name)))
+            .filter_map(|field| Some((field.number?, field.name)))
             .max()
     }
 

@@ -9,7 +9,7 @@ use super::names::{Field, mentions, plain};
 use super::printable;
 
 const YES_WORDS: &[&str] = &["suc", "grant", "accept", "agree", "approv", "vote"];
-const NO_WORDS: &[&str] = &["reject", "refus", "denied", "deny", "declin", "fail"];
+pub(super) const NO_WORDS: &[&str] = &["reject", "refus", "denied", "deny", "declin", "fail"];
 
 /// How many values of a field the user is shown.
 const VALUES_MAX: usize = 10;

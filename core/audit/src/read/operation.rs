@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use mini_raft_sim::kv::Op;
 
-use super::guesses::may_name_verdict;
+use super::guesses::{NO_WORDS, may_name_verdict};
 use super::json::Json;
-use super::names::{is_of_server, plain};
+use super::names::{is_of_server, mentions, plain};
 use super::printable;
 
 /// The codes of Maelstrom's errors which promise that the request had no effect.
@@ -108,7 +108,11 @@ impl Answer {
         let (name, _) = extra_fields(body).find(|(name, value)| {
             let name = plain(name);
             if name.starts_with("err") {
-                return !value.is_blank();
+                return !value.is_blank() && value.text().is_none_or(|text| plain(text) != "ok");
+            }
+            // `failed: false` agrees with the type of the answer.
+            if mentions(&name, NO_WORDS) {
+                return false;
             }
             value.flag() == Some(false) && (operation == "cas" || name == "found" || may_name_verdict(&name))
         })?;

@@ -27,9 +27,16 @@ pub(super) struct Unread<'a> {
     /// The letters and digits of the name, in lower case.
     pub(super) plain: String,
     pub(super) value: &'a Json<'a>,
+    /// The value as a number. Digits in a string are a name or data, unless the program quotes its terms or indexes.
+    pub(super) number: Option<i64>,
 }
 
-impl Unread<'_> {
+impl<'a> Unread<'a> {
+    pub(super) fn new(name: &'a str, value: &'a Json<'a>, has_quoted_numbers: bool) -> Self {
+        let number = if has_quoted_numbers || value.text().is_none() { value.number() } else { None };
+        Unread { name, plain: plain(name), value, number }
+    }
+
     /// Returns whether the field is something else than the type, a server, an index or a term.
     pub(super) fn may_be_enum(&self) -> bool {
         let name = &*self.plain;
@@ -42,7 +49,7 @@ impl Unread<'_> {
             Json::Integer(_) | Json::Float(_) => !names::is_of_server(&self.plain),
             Json::List(items) => !items.is_empty(),
             Json::Object(_) => true,
-            Json::Text(_) => self.value.number().is_some() && !names::is_of_server(&self.plain),
+            Json::Text(_) => self.number.is_some() && !names::is_of_server(&self.plain),
             Json::Null | Json::Bool(_) => false,
         }
     }
@@ -104,7 +111,7 @@ impl Unread<'_> {
         if !self.has_content() || mentions(name, OTHER_NUMBER_WORDS) {
             return None;
         }
-        let number = self.value.number()?;
+        let number = self.number?;
         if name.contains("next") {
             return Some(number - 1);
         }
@@ -119,10 +126,17 @@ impl Unread<'_> {
     }
 
     pub(super) fn may_bring_log(&self) -> bool {
-        let is_data = self.value.number().is_none() && mentions(&self.plain, &["entries", "log", "data"]);
+        let is_data = self.number.is_none() && mentions(&self.plain, &["entries", "log", "data"]);
         let is_snapshot = mentions(&self.plain, &["snapshot", "include"]);
         !self.value.is_blank() && (is_data || is_snapshot || contains_term(self.value))
     }
+}
+
+/// Returns whether a field is named like a term or an index, and has its number in a string.
+pub(super) fn is_quoted_number(name: &str, value: &Json<'_>) -> bool {
+    value.text().is_some()
+        && value.number().is_some()
+        && mentions(&plain(name), &["term", "epoch", "index", "idx"])
 }
 
 /// Returns whether a field at any depth is named like a term.

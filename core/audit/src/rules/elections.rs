@@ -15,14 +15,16 @@ const DEPOSED_LEADER_SENDS: &str = "A deposed leader goes on sending, with its n
 pub(super) struct Elections {
     /// The last vote of each server, by term.
     votes: Vec<BTreeMap<i64, Vote>>,
+    /// The same without the votes that only a candidacy implies.
+    proven_votes: Vec<BTreeMap<i64, Vote>>,
     /// The voters whose grants have reached a candidate, by term and candidate.
     grants: BTreeMap<(i64, usize), BTreeMap<usize, At>>,
     /// The first server that acted as the leader of each term.
     leaders: BTreeMap<i64, (usize, At)>,
     /// Whether a candidate has asked itself for its vote, as in Raft's TLA+ specification. It may then refuse.
     asks_itself: bool,
-    /// Whether a server has granted two votes in a term, neither of which is merely implied.
-    has_double_grant: bool,
+    /// Whether two proven votes of a server have contradicted each other.
+    has_proven_conflict: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -30,11 +32,16 @@ struct Vote {
     voter: usize,
     candidate: usize,
     at: At,
-    /// Whether only a request for votes shows it.
-    is_implied: bool,
 }
 
 impl Vote {
+    /// Returns whether this vote forbids a later one of the same term. `crash` is the voter's last crash.
+    fn forbids(self, later: Vote, crash: Option<At>) -> bool {
+        // A crash may undo a candidate's vote for itself, which it has promised to nobody.
+        let is_undone = self.candidate == self.voter && crash.is_some_and(|crash| crash.line > self.at.line);
+        self.candidate != later.candidate && !is_undone
+    }
+
     fn evidence(self, term: i64, names: &[String]) -> (At, String) {
         let name = &names[self.voter];
         if self.candidate == self.voter {
@@ -49,10 +56,11 @@ impl Elections {
     pub(super) fn new(servers: usize) -> Elections {
         Elections {
             votes: vec![BTreeMap::new(); servers],
+            proven_votes: vec![BTreeMap::new(); servers],
             grants: BTreeMap::new(),
             leaders: BTreeMap::new(),
             asks_itself: false,
-            has_double_grant: false,
+            has_proven_conflict: false,
         }
     }
 
@@ -79,10 +87,11 @@ impl Elections {
         }
         let Envelope { src, at, .. } = *request;
         match (request.message, request.message.term()) {
-            (Message::RequestVote(_), _) if self.asks_itself => {}
-            (Message::RequestVote(_), _) if request.dest == src => self.forget_implied_votes(at, out),
             (Message::RequestVote(_), Some(term)) => {
-                self.record_vote(term, Vote { voter: src, candidate: src, at, is_implied: true }, crash, out)
+                if request.dest == src {
+                    self.doubt_implied_votes(at, out);
+                }
+                self.record_vote(term, Vote { voter: src, candidate: src, at }, crash, out)
             }
             (Message::AppendEntries(_), Some(term)) => {
                 self.check_leader(term, src, "AppendEntries", at, crash, out)
@@ -95,13 +104,10 @@ impl Elections {
     }
 
     /// Stops assuming that a candidate has voted for itself, and withdraws the findings that rest on it.
-    fn forget_implied_votes(&mut self, at: At, out: &mut Verdicts) {
+    fn doubt_implied_votes(&mut self, at: At, out: &mut Verdicts) {
         self.asks_itself = true;
         out.gap(Gap::Lenient(Leniency::OwnVote), at.line, "");
-        for votes in &mut self.votes {
-            votes.retain(|_, vote| !vote.is_implied);
-        }
-        if !self.has_double_grant {
+        if !self.has_proven_conflict {
             out.findings
                 .retain(|finding| ![ONE_VOTE_PER_TERM.name, VOTE_IS_DURABLE.name].contains(&finding.rule));
         }
@@ -113,12 +119,9 @@ impl Elections {
         if let Message::RequestVote(asked) = request.message
             && exchange.is_accepted()
         {
-            self.record_vote(
-                asked.term,
-                Vote { voter: answer.src, candidate: request.src, at: answer.at, is_implied: false },
-                *crash,
-                out,
-            );
+            let vote = Vote { voter: answer.src, candidate: request.src, at: answer.at };
+            self.record_vote(asked.term, vote, *crash, out);
+            self.record_proven_vote(asked.term, vote, *crash, out);
         }
     }
 
@@ -153,26 +156,27 @@ impl Elections {
 
     pub(super) fn wiped(&mut self, node: usize) {
         self.votes[node].clear();
+        self.proven_votes[node].clear();
     }
 
     /// Records a vote, and reports it if the voter chose another candidate in this term before.
     fn record_vote(&mut self, term: i64, vote: Vote, crash: Option<At>, out: &mut Verdicts) {
         let Some(earlier) = self.votes[vote.voter].insert(term, vote) else { return };
-        let crash = crash.filter(|crash| crash.line > earlier.at.line);
-        // A crash may undo a candidate's vote for itself, which it has promised to nobody.
-        let is_undone = crash.is_some() && earlier.candidate == vote.voter;
-        if earlier.candidate == vote.candidate || is_undone {
+        if !self.asks_itself && earlier.forbids(vote, crash) {
+            report_second_vote(term, earlier, vote, crash, out);
+        }
+    }
+
+    /// Records a vote that was granted or needed. Only these count once a candidate has asked itself.
+    fn record_proven_vote(&mut self, term: i64, vote: Vote, crash: Option<At>, out: &mut Verdicts) {
+        let Some(earlier) = self.proven_votes[vote.voter].insert(term, vote) else { return };
+        if !earlier.forbids(vote, crash) {
             return;
         }
-        self.has_double_grant |= !earlier.is_implied && !vote.is_implied;
-        let rule = if crash.is_some() { VOTE_IS_DURABLE } else { ONE_VOTE_PER_TERM };
-        out.broken(rule, vote.at, Subject::server(vote.voter), |names| {
-            let mut proof = vec![earlier.evidence(term, names), vote.evidence(term, names)];
-            if let Some(crash) = crash {
-                proof.push(crashed(crash, &names[vote.voter]));
-            }
-            proof
-        });
+        self.has_proven_conflict = true;
+        if self.asks_itself {
+            report_second_vote(term, earlier, vote, crash, out);
+        }
     }
 
     /// Checks that a server which acts as the leader of a term was elected, and is the only one.
@@ -192,8 +196,8 @@ impl Elections {
         }
         // A leader that is one vote short without its own has voted for itself.
         let others = self.grants.get(&(term, node)).map_or(0, BTreeMap::len);
-        if self.asks_itself && others == self.votes.len() / 2 {
-            self.record_vote(term, Vote { voter: node, candidate: node, at, is_implied: false }, crash, out);
+        if others == self.votes.len() / 2 {
+            self.record_proven_vote(term, Vote { voter: node, candidate: node, at }, crash, out);
         }
         self.check_majority(term, node, rpc, at, out);
         if first != node {
@@ -229,14 +233,23 @@ impl Elections {
             diagnosis.proof.push((at, led));
             let was_candidate = self.votes[node].get(&term).is_some_and(|vote| vote.candidate == node);
             let led_before = self.leaders.range(..term).rfind(|(_, (leader, _))| *leader == node);
-            if !was_candidate
-                && !self.asks_itself
-                && let Some((earlier, (_, since))) = led_before
-            {
+            if !was_candidate && let Some((earlier, (_, since))) = led_before {
                 let text = format!("{name} led term {earlier}; it never asked for votes in term {term}");
                 diagnosis.suspect(DEPOSED_LEADER_SENDS, (*since, text));
             }
             diagnosis
         });
     }
+}
+
+fn report_second_vote(term: i64, earlier: Vote, vote: Vote, crash: Option<At>, out: &mut Verdicts) {
+    let crash = crash.filter(|crash| crash.line > earlier.at.line);
+    let rule = if crash.is_some() { VOTE_IS_DURABLE } else { ONE_VOTE_PER_TERM };
+    out.broken(rule, vote.at, Subject::server(vote.voter), |names| {
+        let mut proof = vec![earlier.evidence(term, names), vote.evidence(term, names)];
+        if let Some(crash) = crash {
+            proof.push(crashed(crash, &names[vote.voter]));
+        }
+        proof
+    });
 }

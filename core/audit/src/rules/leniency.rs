@@ -59,7 +59,7 @@ impl Leniency {
             }
             Leniency::RefusedHeartbeat => format!(
                 "Refusals of heartbeats: the one in line {line} shows a lost entry, unless the program leaves \
-                 \"success\" false for all heartbeats. Until then, it had accepted none."
+                 \"success\" false for all heartbeats. It accepts none in this log."
             ),
             Leniency::NumberedRequest => format!(
                 "Refusals of overtaken requests: \"{name}\" in line {line} may tell a follower that a request is late. \

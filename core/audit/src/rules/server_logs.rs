@@ -13,7 +13,7 @@ use super::causes::{Loss, Past};
 use super::gap::Gap;
 use super::leader_logs::LeaderLogs;
 use super::verdicts::{Diagnosis, Subject, Verdicts};
-use super::{At, Envelope, Exchange, Leniency};
+use super::{At, Envelope, Exchange};
 use crate::message::{Append, Message, Position, VoteRequest};
 
 // These limits keep the time of an audit linear. Beyond them, the judge assumes what speaks for the server.
@@ -213,6 +213,9 @@ impl ServerLogs {
         out: &mut Verdicts,
     ) {
         let Exchange { request, answer, .. } = exchange;
+        if self.refuses_heartbeats == Some(false) {
+            out.count_refused_heartbeats();
+        }
         // A vague message may mean less than in Figure 2, so it proves nothing about the log.
         if request.details.is_vague || answer.details.is_vague {
             return;
@@ -363,16 +366,18 @@ impl ServerLogs {
         {
             confirmed.got_shorter |= log.confirmed.get(&term).is_some_and(|now| now.got_shorter);
             let loss = log.loss(prev_log, confirmed, *crash);
-            let lacks_cause = || !has_cause(&Past::of(node, "", messages, logs), &loss);
-            if append.entries() == 0 && *self.refuses_heartbeats.get_or_insert_with(lacks_cause) {
-                out.gap(Gap::Lenient(Leniency::RefusedHeartbeat), answer.at.line, "");
-                return;
-            }
             let action = format!(
                 "refused an AppendEntries that follows entry {}, so it lacked that entry",
                 prev_log.index
             );
-            report_loss(answer, &action, confirmed, &loss, messages, logs, out);
+            let report =
+                |out: &mut Verdicts| report_loss(answer, &action, confirmed, &loss, messages, logs, out);
+            let lacks_cause = || !has_cause(&Past::of(node, "", messages, logs), &loss);
+            if append.entries() == 0 && *self.refuses_heartbeats.get_or_insert_with(lacks_cause) {
+                out.withhold_refused_heartbeat(answer.at.line, report);
+            } else {
+                report(out);
+            }
         }
     }
 }

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use super::At;
 use super::catalog::Rule;
 use super::gap::Gap;
+use super::leniency::Leniency;
 use crate::report::{Evidence, Finding, Hint};
 
 /// How many fields or types a report names for one kind of leniency.
@@ -17,6 +18,8 @@ pub(crate) struct Verdicts {
     /// The names of the servers and then of the clients, as a report shows them.
     pub(crate) names: Vec<String>,
     pub(crate) findings: Vec<Finding>,
+    /// The findings that count only once the program accepts a heartbeat.
+    withheld: Vec<Finding>,
     pub(crate) hints: Vec<Hint>,
     /// The first line that showed each gap, and the name that it is about. A leniency may have several names.
     gaps: BTreeMap<Gap, Vec<(u64, String)>>,
@@ -150,6 +153,31 @@ impl Verdicts {
         known.push((line, name.to_owned()));
         if gap.reaches_back() {
             self.findings.retain(|finding| !gap.hides_finding(finding));
+            self.withheld.retain(|finding| !gap.hides_finding(finding));
+        }
+    }
+
+    /// Withholds what `report` finds in the refusal of a heartbeat at `line`, and names the gap instead.
+    pub(super) fn withhold_refused_heartbeat(&mut self, line: u64, report: impl FnOnce(&mut Verdicts)) {
+        self.gap(Gap::Lenient(Leniency::RefusedHeartbeat), line, "");
+        std::mem::swap(&mut self.findings, &mut self.withheld);
+        report(self);
+        std::mem::swap(&mut self.findings, &mut self.withheld);
+    }
+
+    /// Puts the withheld findings among the others, as if they had counted from the start.
+    pub(super) fn count_refused_heartbeats(&mut self) {
+        if self.gaps.remove(&Gap::Lenient(Leniency::RefusedHeartbeat)).is_none() {
+            return;
+        }
+        let mut all = std::mem::take(&mut self.findings);
+        all.append(&mut self.withheld);
+        all.sort_by_cached_key(|finding| finding.line);
+        for finding in all {
+            match self.findings.iter_mut().find(|first| first.rule == finding.rule) {
+                Some(first) => first.times += finding.times,
+                None => self.findings.push(finding),
+            }
         }
     }
 
@@ -157,6 +185,7 @@ impl Verdicts {
     pub(crate) fn clock_restarted(&mut self, line: u64) {
         self.gap(Gap::ClockRestart, line, "");
         self.findings.retain(|finding| finding.line < line);
+        self.withheld.retain(|finding| finding.line < line);
         self.hints.retain(|hint| hint.line < line);
     }
 

@@ -119,11 +119,39 @@ fn what_clients_say_and_hear_in_other_words_is_named() {
 fn a_refused_heartbeat_without_a_cause_counts_only_if_the_program_accepts_heartbeats() {
     let heartbeat = append(1, (2, 1), &[], 0);
     let mut script = Script::replicated();
-    script.ask("a", "b", heartbeat.clone(), success(1, false));
-    script.is_unchecked("Refusals of heartbeats");
-    script.ask("a", "b", heartbeat.clone(), success(1, true));
     let line = script.ask("a", "b", heartbeat, success(1, false));
+    script.is_unchecked("Refusals of heartbeats");
+    script.send("b", "c", vote(2, (0, 0)));
+    script.ask("a", "c", append(1, (0, 0), &[], 0), success(1, true));
     script.breaks("matching-kept", line);
+    let report = script.report();
+    assert_eq!(report.findings[0].times, 2);
+    assert!(!report.unchecked.concat().contains("Refusals of heartbeats"), "{report:#?}");
+}
+
+#[test]
+fn an_answer_to_a_client_may_confirm_that_it_has_no_error() {
+    for (name, value) in [("Err", json!("OK")), ("failed", json!(false))] {
+        let mut script = Script::new();
+        let answer = with(json!({"type": "read_ok", "value": 7}), name, value);
+        script.ask("client", "a", json!({"type": "read", "key": 0}), answer);
+        assert_finds(&script, "{}", "not-linearizable");
+    }
+}
+
+#[test]
+fn a_request_to_oneself_excuses_no_vote_that_was_granted_or_needed() {
+    for candidate in ["b", "c"] {
+        let mut script = elected();
+        script.send("b", "c", vote(1, (0, 0)));
+        script.elect(candidate, "b", 1, (0, 0));
+        script.send("b", "b", vote(1, (0, 0)));
+        assert_finds(&script, "{}", "one-vote-per-term");
+    }
+    let mut script = Script::replicated();
+    let line = script.elect("c", "a", 1, (0, 0));
+    script.send("c", "c", vote(2, (0, 0)));
+    script.breaks("one-vote-per-term", line);
 }
 
 #[test]
@@ -156,6 +184,29 @@ fn nothing_is_judged_after_the_clock_has_started_again() {
     // Neither a small step back nor a single old time is a new start.
     set_back(second_run..script.lines.len(), 350_000).breaks("one-vote-per-term", line);
     set_back(second_run + 1..second_run + 2, 900_000).breaks("one-vote-per-term", line);
+}
+
+#[test]
+fn a_restarted_process_may_have_a_new_clock() {
+    let mut script = Script::replicated();
+    script.reboot("b");
+    script.send("a", "c", append(1, (0, 0), &[], 0));
+    let lines = ["a", "c"].map(|voter| script.send("b", voter, vote(2, (0, 0))));
+    for line in lines {
+        script.lines[line - 1]["t_us"] = json!(line);
+    }
+    script.breaks("ack-after-sync", lines[0]);
+}
+
+#[test]
+fn a_late_delivery_may_have_the_time_of_its_message() {
+    let mut script = Script::replicated();
+    for id in [2, 4] {
+        let line = script.deliver(id);
+        script.lines[line - 1]["t_us"] = script.lines[id - 1]["t_us"].clone();
+    }
+    let line = script.elect("c", "b", 1, (0, 0));
+    script.breaks("one-vote-per-term", line);
 }
 
 #[test]
@@ -199,6 +250,31 @@ fn entries_in_unread_fields_are_refused_and_not_accused() {
     script.is_unchecked("\"Item\"");
     script.ask("a", "b", bare((1, 1), 1), success(1, true));
     assert_needs_change(&script.text(), "\"Item\"");
+}
+
+#[test]
+fn an_unread_field_hides_no_entries_if_the_program_lists_them_later() {
+    let probe = without(append(1, (1, 1), &[], 0), &["entries"]);
+    let mut script = elected();
+    script.ask("a", "b", with(probe, "address", json!("north")), success(1, false));
+    script.ask("a", "b", append(1, (0, 0), &[1], 0), success(1, true));
+    let line = script.elect("c", "b", 2, (0, 0));
+    script.breaks("log-up-to-date", line);
+}
+
+#[test]
+fn digits_in_a_string_are_not_an_index_if_the_program_writes_plain_numbers() {
+    let request = json!({"type": "request_vote", "term": 1, "port": "8001"});
+    let mut votes = Script::new();
+    votes.ask("a", "b", request.clone(), granted(1, true));
+    votes.is_clean();
+    let line = votes.ask("c", "b", request, granted(1, true));
+    votes.breaks("one-vote-per-term", line);
+
+    let mut entries = Script::replicated();
+    entries.tell("a", "c", json!({"type": "sync", "data": "12"}));
+    entries.ask("a", "c", append(1, (2, 1), &[], 0), success(1, true));
+    entries.is_unchecked("\"data\" may bring");
 }
 
 fn quote_numbers(value: &mut Value) {
