@@ -71,6 +71,13 @@ pageTest("A slider, a checkbox, the diagram and the timeline follow the pointer 
   await page.mouse.wheel(0, -200);
   await page.locator('[data-timeline]:not([data-from-us="0"])').waitFor();
   assert.ok(Math.abs((await pointed()) - moment) < 5_000);
+
+  // The zoomed span follows the present to another part of the run, and then holds still under a drag.
+  await goTo(page, 5000);
+  const target = await pointed();
+  await drag(page, [await pointIn(page.locator(".time-track"), 0.2), await pointIn(page.locator(".time-track"), 0.25)]);
+  assert.equal(await pointed(), target);
+  assert.ok(Math.abs((await time(page)) - target) < 10_000);
 });
 
 pageTest("A message has the label of its own branch, and a waiting request hides no result", AFTER_COMMIT, async ({ page }) => {

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::msg::PlaybackMsg;
+use mini_raft_presenter::msg::{PlaybackMsg, ViewMsg};
 use mini_raft_presenter::panels::timeline::draw::{Label, labels, leader_labels, paths};
 use mini_raft_presenter::t;
 use mini_raft_presenter::text;
@@ -142,6 +142,11 @@ fn Drawing(state: TimelineState) -> impl IntoView {
 
 impl TimelineState {
     fn seek(self, at_us: u64) {
+        let view = self.view.read_untracked();
+        // A span that has followed the present would move with it again, away from under the pointer.
+        if !view.is_whole {
+            self.dispatcher.send(ViewMsg::TimelineWindow((view.from_us, view.to_us)));
+        }
         self.dispatcher.send(PlaybackMsg::Seek { at_us });
     }
 
@@ -151,7 +156,7 @@ impl TimelineState {
     }
 
     fn press_key(self, event: &KeyboardEvent) {
-        let view = self.view.read_untracked();
+        let view = self.view.get_untracked();
         let now_us = self.now_us.get_untracked();
         let span = (view.to_us - view.from_us) as f64;
         let now = now_us as f64;
