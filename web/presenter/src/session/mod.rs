@@ -284,7 +284,13 @@ impl PageSession {
                 self.live.go_to_present(player)
             }
 
-            Msg::Playback(msg) => player.update(msg),
+            Msg::Playback(msg) => {
+                let was_paused = !player.is_playing();
+                player.update(msg);
+                if was_paused && player.is_playing() {
+                    self.view_options.timeline_follows = true;
+                }
+            }
             Msg::Selection(msg @ SelectionMsg::NextInDiagram) => {
                 self.selection.update(msg, player, self.view_options.event_filter);
                 self.keep_present_in_diagram();

@@ -44,6 +44,16 @@ fn the_timeline_zooms_around_the_pointer_and_a_step_brings_the_present_back() {
 }
 
 #[test]
+fn play_brings_the_present_back_to_the_timeline() {
+    let mut session = at_link("#s=default&t=3000000");
+    act(&mut session, PlaybackMsg::Pause);
+    act(&mut session, ViewMsg::TimelineWindow((0, 500_000)));
+    assert!(timeline(&session).hides_present);
+    act(&mut session, PlaybackMsg::Play);
+    assert!(!timeline(&session).hides_present);
+}
+
+#[test]
 fn a_server_that_undo_removes_is_neither_a_filter_nor_selected() {
     let mut session = at_link("#s=default&t=320000");
     act(&mut session, ClusterMsg::Member { node: 5, change: MemberChange::Add });
