@@ -60,3 +60,10 @@ pageTest("A rule that only keeps the cluster moving says so, and shows what its 
   await card.getByRole("button", { name: "Keep the rule" }).click();
   await page.locator("[data-compare] .compare-role[data-differs=true]").first().waitFor();
 });
+
+pageTest("A comparison in Play does not offer to start over", { fragment: "#break=one-vote-per-term&view=play" }, async ({ page }) => {
+  await page.getByRole("button", { name: "Keep the rule" }).click();
+  const comparison = page.getByRole("dialog", { name: "Two branches" });
+  await comparison.waitFor();
+  assert.equal(await comparison.getByRole("button", { name: "Start over" }).count(), 0);
+});

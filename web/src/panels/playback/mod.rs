@@ -33,7 +33,7 @@ pub fn Playback() -> impl IntoView {
         <div class="playback" role="group" aria-label=t!("Playback")>
             <Show when=can_let_run fallback=move || view! { <PlayButton clock/> }><LetItRun/></Show>
             <Show when=move || shared.has(Feature::Undo)><Undo/></Show>
-            <Show when=move || shared.has(Feature::LectureTools) fallback=move || view! { <Steps clock/> }><Redo/></Show>
+            <Show when=move || shared.has(Feature::LectureTools) fallback=move || view! { <Steps clock/><Restart/> }><Redo/></Show>
         </div>
     }
 }
@@ -45,7 +45,7 @@ pub fn SpeedAndClock() -> impl IntoView {
     let clock = use_run().view(Refresh::Frame, clock_view);
     view! {
         <Show when=move || shared.has(Feature::LectureTools) fallback=Speed>
-            <Show when=move || !shared.has(Feature::Moves)><div class="lecture-time rare"><Steps clock/><Speed/></div></Show>
+            <Show when=move || !shared.has(Feature::Moves)><div class="lecture-time rare"><Steps clock/><Restart/><Speed/></div></Show>
         </Show>
         <Show when=move || shared.shows(Part::Laboratory) fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
     }
@@ -83,7 +83,7 @@ pub fn PlayButton(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
     }
 }
 
-/// The buttons that step through the run, or go back to its start.
+/// The buttons that step through the run.
 #[component]
 pub fn Steps(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -111,7 +111,6 @@ pub fn Steps(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
                 {tool_face(Glyph::StepForward, t!("Step forward"))}
             </button>
         </Show>
-        <Show when=move || shared.has(Feature::StartOver)><Restart/></Show>
     }
 }
 
@@ -145,12 +144,15 @@ fn Redo() -> impl IntoView {
 #[component]
 fn Restart() -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let scenario = use_shared().scenario;
+    let shared = use_shared();
+    let scenario = shared.scenario;
     let restart = move |_| dispatcher.send(LibraryMsg::Restart { seed: scenario.read_untracked().seed });
     view! {
-        <button class="tool rare" type="button" on:click=restart>
-            {tool_face(Glyph::Again, t!("Start over"))}
-        </button>
+        <Show when=move || shared.has(Feature::StartOver)>
+            <button class="tool rare" type="button" on:click=restart>
+                {tool_face(Glyph::Again, t!("Start over"))}
+            </button>
+        </Show>
     }
 }
 
