@@ -156,6 +156,13 @@ for (const options of [LAPTOP, PHONE]) {
   });
 }
 
+pageTest("A lecture that runs keeps its bar in one row on a small projector", { viewport: { width: 1024, height: 768 }, ...VISITOR, fragment: "#s=paper_figure8_e&t=118000&projector" }, async ({ page }) => {
+  const before = await button(page, "Undo").boundingBox();
+  await button(page, "Let it run").click();
+  await button(page, "Step back").waitFor();
+  assert.deepEqual(await button(page, "Undo").boundingBox(), before);
+});
+
 pageTest("Logs and Data are there before the first entry", { ...LAPTOP, ...VISITOR }, async ({ page }) => {
   assert.equal(await page.locator("[data-log]").count(), 0);
   for (const name of ["Logs", "Data"]) assert.ok(await isInSight(page.getByRole("columnheader", { name })), name);
