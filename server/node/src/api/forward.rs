@@ -62,7 +62,7 @@ pub(super) async fn serve<F>(app: &App, request: Request, here: impl FnOnce(Requ
 where
     F: Future<Output = Response>,
 {
-    let hidden_attempts = HiddenAttempts::of(&request, &app.identity.public);
+    let hidden_attempts = HiddenAttempts::of(&request, &app.proxy_detector);
     let answer = if is_forwarded(app, &request) {
         serve_or_forward(app, request, here).await
     } else {
@@ -161,12 +161,13 @@ pub(super) async fn proxy_request(
     target: &str,
 ) -> Response {
     let changes_nothing = head.method.is_safe();
+    let is_proxied = app.proxy_detector.is_proxied(&head.headers);
     let mut forwarded = hyper::Request::new(Full::new(payload));
     *forwarded.method_mut() = head.method;
     *forwarded.headers_mut() = head.headers;
     remove_hop_by_hop(forwarded.headers_mut());
-    // The other node does not get the `Host`, but must know that the request came through a proxy.
-    if cross_site::has_public_host(&app.identity.public, forwarded.headers()) {
+    // The other node must know of the proxy. It does not get the `Host`, and an older version knows fewer headers.
+    if is_proxied {
         forwarded.headers_mut().append(header::VIA, HeaderValue::from_static("1.1 proxy"));
     }
     for name in OF_THIS_NODE {

@@ -90,6 +90,7 @@ impl std::ops::Deref for App {
 
 pub struct AppState {
     identity: ApiIdentity,
+    proxy_detector: proxied::ProxyDetector,
     served_by: HeaderValue,
     node: NodeHandle,
     peer_auth: PeerAuth,
@@ -158,6 +159,7 @@ impl App {
         let authorities =
             settings.tls.as_ref().map_or_else(Authorities::none, |tls| tls.authorities().clone());
         let tls_url = if settings.tls.is_some() { membership.addresses().url_of(settings.id) } else { None };
+        let advertised = membership.addresses().authority_of(settings.id);
         let http = connections(authorities.clone());
         let coordinator = Coordinator::new(settings, membership.clone(), node.clone());
         App(Arc::new(AppState {
@@ -169,6 +171,7 @@ impl App {
                 chaos: settings.enable_chaos,
                 scheme: if settings.tls.is_some() { "https" } else { "http" },
             },
+            proxy_detector: proxied::ProxyDetector::new(settings, advertised),
             served_by: HeaderValue::try_from(settings.id.to_string())
                 .expect("a node's name is a header's value"),
             node,

@@ -4,14 +4,48 @@
 //! refuses it. The client sees only that refusal, and then the next leader commits the first attempt. A node cannot tell
 //! a first attempt from a later one, so it says `not_applied` only where every attempt gets the same answer.
 
-use axum::http::{HeaderMap, Method, Request, StatusCode};
+use axum::http::{HeaderMap, HeaderName, Method, Request, StatusCode, header};
 use axum::response::Response;
 
 use super::{cross_site, idempotency, problem};
-use crate::settings::PublicNames;
+use crate::settings::{NodeSettings, PublicNames};
 
-/// The headers by which a proxy makes itself known.
-const PROXY_HEADERS: [&str; 3] = ["x-forwarded-for", "forwarded", "via"];
+/// Recognises requests that come through a proxy. A proxy that leaves no trace passes for a client.
+#[derive(Clone, Debug)]
+pub(super) struct ProxyDetector {
+    public: PublicNames,
+    listen_port: u16,
+    /// The port in the node's own URL, to which its peers forward requests. `None` if that URL is not known.
+    advertised_port: Option<u16>,
+    /// The port that a `Host` without one stands for.
+    default_port: u16,
+}
+
+impl ProxyDetector {
+    /// `advertised` is the `HOST:PORT` of the node's own URL.
+    pub(super) fn new(settings: &NodeSettings, advertised: Option<String>) -> ProxyDetector {
+        ProxyDetector {
+            public: settings.public_names.clone(),
+            listen_port: settings.listen.port(),
+            advertised_port: advertised.as_deref().and_then(port_in),
+            default_port: if settings.tls.is_some() { 443 } else { 80 },
+        }
+    }
+
+    pub(super) fn is_proxied(&self, headers: &HeaderMap) -> bool {
+        headers.keys().any(is_proxy_header)
+            || self.lacks_own_port(headers)
+            || cross_site::has_public_host(&self.public, headers)
+    }
+
+    /// A client names the port to which it connects. nginx drops that port with `Host $host`, and passes on its own
+    /// with `Host $http_host`.
+    fn lacks_own_port(&self, headers: &HeaderMap) -> bool {
+        let Some(host) = headers.get(header::HOST) else { return false };
+        let port = host.to_str().ok().and_then(port_in).unwrap_or(self.default_port);
+        port != self.listen_port && Some(port) != self.advertised_port
+    }
+}
 
 /// Whether a request may have had attempts of which its client does not know.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,10 +58,10 @@ pub(super) enum HiddenAttempts {
 }
 
 impl HiddenAttempts {
-    pub(super) fn of<B>(request: &Request<B>, public: &PublicNames) -> HiddenAttempts {
+    pub(super) fn of<B>(request: &Request<B>, detector: &ProxyDetector) -> HiddenAttempts {
         // A proxy must not repeat a POST (RFC 9110, 9.2.2).
         let is_write = [Method::PUT, Method::DELETE].contains(request.method());
-        if !is_write || !is_proxied(request.headers(), public) {
+        if !is_write || !detector.is_proxied(request.headers()) {
             return HiddenAttempts::Impossible;
         }
         match idempotency::key_of(request.headers()) {
@@ -57,7 +91,38 @@ impl HiddenAttempts {
     }
 }
 
-fn is_proxied(headers: &HeaderMap, public: &PublicNames) -> bool {
-    PROXY_HEADERS.iter().any(|name| headers.contains_key(*name))
-        || cross_site::has_public_host(public, headers)
+fn is_proxy_header(name: &HeaderName) -> bool {
+    let name = name.as_str();
+    matches!(name, "forwarded" | "via" | "x-real-ip") || name.starts_with("x-forwarded-")
+}
+
+fn port_in(authority: &str) -> Option<u16> {
+    let (_host, port) = authority.rsplit_once(':')?;
+    port.parse().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::http::HeaderValue;
+
+    use super::*;
+
+    fn is_proxied(host: &'static str, listen_port: u16) -> bool {
+        let public = PublicNames::default();
+        let detector = ProxyDetector { public, listen_port, advertised_port: Some(9000), default_port: 80 };
+        let mut headers = HeaderMap::new();
+        headers.insert(header::HOST, HeaderValue::from_static(host));
+        detector.is_proxied(&headers)
+    }
+
+    #[test]
+    fn a_direct_request_names_a_port_of_the_node_unless_that_is_the_default() {
+        for host in ["localhost:8000", "[::1]:8000", "10.0.0.1:9000"] {
+            assert!(!is_proxied(host, 8000), "{host}");
+        }
+        for host in ["localhost", "[::1]", "[::8000]", "10.0.0.1:80"] {
+            assert!(is_proxied(host, 8000), "{host}");
+            assert!(!is_proxied(host, 80), "{host}");
+        }
+    }
 }

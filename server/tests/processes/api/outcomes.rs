@@ -6,8 +6,16 @@ use mini_raft_node::client::{ApiRequest, Reply};
 use crate::fixture::{STEADY, TestCluster, code, problem, put_once};
 
 const PUBLIC_NAME: &str = "--public-names=kv";
-const SIGNS_OF_A_PROXY: [(&str, &str); 4] =
-    [("host", "kv"), ("x-forwarded-for", "127.0.0.1"), ("forwarded", "for=unknown"), ("via", "1.1 a")];
+const SIGNS_OF_A_PROXY: [(&str, &str); 8] = [
+    ("host", "kv"),
+    ("host", "127.0.0.1"),
+    ("host", "127.0.0.1:81"),
+    ("x-forwarded-for", "127.0.0.1"),
+    ("x-forwarded-proto", "https"),
+    ("x-real-ip", "127.0.0.1"),
+    ("forwarded", "for=unknown"),
+    ("via", "1.1 a"),
+];
 
 #[track_caller]
 fn assert_outcome(reply: &Reply, status: u16, outcome: &str) {
@@ -41,6 +49,8 @@ fn behind_a_proxy_a_failed_condition_is_certain_only_with_an_idempotency_key() {
     let create = put_once("lock", "mine").with("if-none-match", "*");
     for id in test.ids() {
         assert_outcome(&test.ask(&id, &create), 412, "not_applied");
+        let public_host = test.url(&id).authority().replace("127.0.0.1", "kv");
+        assert_outcome(&test.ask(&id, &create.clone().with("host", public_host)), 412, "unknown");
         for (name, value) in SIGNS_OF_A_PROXY {
             let proxied = create.clone().with(name, value);
             assert_outcome(&test.ask(&id, &proxied), 412, "unknown");
