@@ -33,7 +33,8 @@ pub(crate) struct TargetArgs {
     dir: PathBuf,
 
     /// Use the cluster of the node at this URL, not the one in --dir. Separate several URLs with commas, in case one
-    /// node is down. The URL of a node with TLS, or of a proxy in front of the nodes, begins with https://.
+    /// node is down. With TLS, a URL begins with https://. It may also lead to a proxy or a tunnel: if its port is not
+    /// the node's own, the command sends all requests through it.
     #[arg(long, value_name = "URL", value_delimiter = ',', env = "MINI_RAFT_URL")]
     url: Vec<NodeUrl>,
 

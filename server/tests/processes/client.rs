@@ -20,12 +20,20 @@ fn client(nodes: &[&NodeUrl], timeout_ms: u64) -> ClusterClient {
     ClusterClient::new(nodes.iter().map(|&url| url.clone()).collect(), Duration::from_millis(timeout_ms))
 }
 
+fn status_of_node_at(own: &NodeUrl) -> String {
+    format!(
+        r#"{{"id":"node-0","role":"follower","term":3,"commit_index":9,"last_applied":9,"last_index":9,
+            "peers":[{{"id":"node-0","url":"{own}"}}]}}"#
+    )
+}
+
 const LONG: u64 = 20_000;
 
 #[tokio::test]
 async fn a_redirect_is_followed_to_the_leader_and_remembered() {
     let (leader, of_leader) = fake(vec![ok("v")]).await;
     let (follower, of_follower) = fake(vec![redirect(&leader)]).await;
+    of_follower.is(&status_of_node_at(&follower));
     let mut client = client(&[&follower], LONG);
     for _ in 0..2 {
         let found =
@@ -36,6 +44,25 @@ async fn a_redirect_is_followed_to_the_leader_and_remembered() {
     assert_eq!(of_follower.asked().len(), 1);
     let asked: Vec<String> = of_leader.asked().into_iter().map(|asked| asked.what).collect();
     assert_eq!(asked, ["GET /v1/kv/a%2Fb?consistency=linearizable"; 2]);
+}
+
+/// A node names addresses in a redirect, in an error, and in its status. Without a status, a tunnel is not ruled out.
+#[tokio::test]
+async fn no_address_is_taken_from_a_node_that_may_be_behind_a_tunnel() {
+    let (local, of_local) = fake(vec![ok("")]).await;
+    let names_leader = format!(r#"{{"code":"stopping","outcome":"not_applied","leader_url":"{local}"}}"#);
+    let no_leader = problem(503, "no_leader", "not_applied");
+    for refusal in [redirect(&local), Act::Answer(503, vec![], names_leader), no_leader] {
+        for status in [status_of_node_at(&local), String::new()] {
+            let (tunnel, of_tunnel) = fake(vec![refusal.clone(), ok("")]).await;
+            of_tunnel.is(&status);
+            client(&[&tunnel], LONG)
+                .set("a", Bytes::new(), &WriteCondition::Always)
+                .await
+                .expect("an answer");
+            assert_eq!(of_local.asked(), []);
+        }
+    }
 }
 
 /// Nodes that were removed from the cluster may name leaders of the past for ever.

@@ -92,7 +92,7 @@ async fn answer(State(fake): State<Fake>, request: Request) -> Response {
     let key = headers.iter().find(|(name, _)| name == "idempotency-key").map(|(_, key)| key.clone());
     // While a client waits for an answer, and after a node could not answer, it asks for the node's status.
     let is_in_trouble = match fake.last_act() {
-        Some(Act::Answer(status, ..)) => status >= 500,
+        Some(Act::Answer(status, ..)) => status == 307 || status >= 500,
         last => last.is_some(),
     };
     let path = request.uri().path();

@@ -1,6 +1,6 @@
 //! One request to one node, over connections that stay open.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::error::Error;
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -16,6 +16,7 @@ use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::{TokioExecutor, TokioTimer};
 
 use super::request::ApiRequest;
+use super::status::NodeStatus;
 use super::token::Token;
 use super::url::NodeUrl;
 use crate::platform::Connector;
@@ -41,8 +42,15 @@ pub struct Http {
     inner: Client<Connector, Full<Bytes>>,
     authorities: Authorities,
     token: Option<Token>,
-    /// The `https://` URLs at which a node itself has answered.
-    tls_nodes: Arc<Mutex<HashSet<NodeUrl>>>,
+    /// What the answers have shown about their URLs.
+    routes: Arc<Mutex<HashMap<NodeUrl, Route>>>,
+}
+
+/// How a URL leads to a node.
+#[derive(Clone, Copy, Debug)]
+enum Route {
+    Direct,
+    Proxy,
 }
 
 /// The answer of a node, with any status.
@@ -108,7 +116,7 @@ impl Http {
     /// Creates a client for nodes that require this token. With TLS, they or their proxy need a certificate from these
     /// authorities.
     pub fn with(token: Option<Token>, authorities: Authorities) -> Http {
-        Http { inner: connections(authorities.clone()), authorities, token, tls_nodes: Arc::default() }
+        Http { inner: connections(authorities.clone()), authorities, token, routes: Arc::default() }
     }
 
     /// Returns a client with the same settings that opens its own connections.
@@ -121,14 +129,28 @@ impl Http {
         Http { token: None, ..self.clone() }
     }
 
-    /// Whether this URL may belong to a proxy: it begins with `https://`, and no node has called it its own yet. What a
-    /// client asks of a proxy, a node can serve too.
+    /// Whether this URL may belong to a proxy or a tunnel. The client must then use no address that the cluster names:
+    /// from here, it may lead nowhere, or to another cluster.
+    ///
+    /// Until an answer shows otherwise, `https://` counts as a proxy, and `http://` as a node. What a client asks of a
+    /// proxy, a node can serve too.
     pub(super) fn is_proxy(&self, url: &NodeUrl) -> bool {
-        url.is_tls() && !self.tls_nodes().contains(url)
+        match self.routes().get(url) {
+            Some(Route::Direct) => false,
+            Some(Route::Proxy) => true,
+            None => url.is_tls() || url.is_behind_proxy(),
+        }
     }
 
-    fn tls_nodes(&self) -> MutexGuard<'_, HashSet<NodeUrl>> {
-        self.tls_nodes.lock().unwrap_or_else(PoisonError::into_inner)
+    /// Notes that this status has come from `url`. Only the ports are compared, because a host has many names.
+    pub(super) fn note_status(&self, url: &NodeUrl, status: &NodeStatus) {
+        if status.own_url().is_some_and(|own| own.port() != url.port()) {
+            self.routes().insert(url.clone(), Route::Proxy);
+        }
+    }
+
+    fn routes(&self) -> MutexGuard<'_, HashMap<NodeUrl, Route>> {
+        self.routes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Sends the request to this node once, and follows no redirect.
@@ -188,15 +210,18 @@ impl Http {
         }
         let response = self.inner.request(message).await.map_err(|error| no_response(node, &error))?;
         // An `https://` URL counts as a proxy's until a node has answered that it is its own.
-        if self.is_proxy(node) && response.headers().get(NODE_URL).is_some_and(|own| own == node.as_str()) {
-            self.tls_nodes().insert(node.clone());
+        if node.is_tls()
+            && self.is_proxy(node)
+            && response.headers().get(NODE_URL).is_some_and(|own| own == node.as_str())
+        {
+            self.routes().insert(node.clone(), Route::Direct);
         }
         Ok(response)
     }
 
     /// Advice for the user when a node rejects this client as unauthorized.
     pub(super) fn unauthorized(&self, node: &NodeUrl) -> &'static str {
-        if self.is_proxy(node) {
+        if node.is_tls() && self.is_proxy(node) {
             "the proxy or the nodes behind it require authentication: with --client-token-file, name a file with \
              the token of the nodes, or with --proxy-login-file, one with the name and password for the proxy"
         } else if self.token.is_none() {

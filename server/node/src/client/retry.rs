@@ -137,7 +137,11 @@ impl ClusterClient {
             if let Some(asked) = &mut attempts.round {
                 asked.push(node.clone());
             }
-            let pause = match self.after_attempt(&mut attempts, &node, request, answer, left) {
+            let mut next = self.after_attempt(&mut attempts, &node, request, answer, left);
+            if let AfterAttempt::AskLeader(leader) = next {
+                next = self.check_named_leader(&mut attempts, &node, leader, self.timeout_left(began)).await;
+            }
+            let pause = match next {
                 AfterAttempt::Done(reply) => return Ok(reply),
                 AfterAttempt::Fail(failure) => return Err(failure),
                 AfterAttempt::AskLeader(_) | AfterAttempt::AskNext(_) if self.is_pinned => None,
@@ -202,6 +206,28 @@ impl ClusterClient {
         }
     }
 
+    /// Decides whether to go to the address that `node` has named for the leader.
+    ///
+    /// A node behind a tunnel may name `127.0.0.1:8000`, where this machine runs another cluster. So the client takes a
+    /// new address only after the node's status has shown that there is no tunnel.
+    async fn check_named_leader(
+        &self,
+        attempts: &mut Attempts,
+        node: &NodeUrl,
+        leader: NodeUrl,
+        time_left: Duration,
+    ) -> AfterAttempt {
+        if self.is_pinned || self.nodes.contains(&leader) {
+            return AfterAttempt::AskLeader(leader);
+        }
+        let within = PROBE_TIMEOUT.max(self.timeout.min(PROBED_TIMEOUT_MAX) / PROBE_TIMEOUT_DIVISOR);
+        if let Err(why) = status_of(&self.http, node, within.min(time_left)).await {
+            attempts.node_errors.said(node, format!("the leader is said to be at {leader}, but {why}"));
+            return AfterAttempt::AskNext(None);
+        }
+        if self.http.is_proxy(node) { AfterAttempt::AskAgain(None) } else { AfterAttempt::AskLeader(leader) }
+    }
+
     /// Once a node has hung, others may too. So this asks all nodes at once for a sign of life, and returns the index of
     /// the first that gives one. Each node has one turn in a round, so a fast one without a leader hides no other.
     async fn first_to_respond(&self, attempts: &mut Attempts, within: Duration) -> Option<usize> {
@@ -245,6 +271,10 @@ impl ClusterClient {
         }
         let within = within.min(PROBE_TIMEOUT);
         let Ok(status) = status_of(&self.http, node, within).await else { return };
+        // The status may have revealed a proxy.
+        if self.http.is_proxy(node) {
+            return;
+        }
         let members = status.members();
         let mut urls = Vec::new();
         for peer in &status.peers {

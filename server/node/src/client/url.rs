@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use super::request::percent_encoded;
 
-/// The URL of a node: `http://host:port`, or `https://host:port` with TLS. With `https://`, it may also be the URL of a
-/// proxy in front of the nodes. Such a proxy sends a request to any node, and that node can relay it to a particular one.
+/// The URL of a node: `http://host:port`, or `https://host:port` with TLS. It may also be the URL of a proxy or a
+/// tunnel in front of the nodes. A proxy sends a request to any node, and that node can relay it to a particular one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct NodeUrl(String);
@@ -55,7 +55,19 @@ impl NodeUrl {
 
     /// The URL of the node with this name, which is reached through the proxy at this URL.
     pub(super) fn behind_proxy(&self, id: &str) -> NodeUrl {
-        NodeUrl(format!("https://{}{RELAY}{}", self.authority(), percent_encoded(id)))
+        let scheme = if self.is_tls() { "https" } else { "http" };
+        NodeUrl(format!("{scheme}://{}{RELAY}{}", self.authority(), percent_encoded(id)))
+    }
+
+    /// Whether [`behind_proxy`](Self::behind_proxy) has made this URL.
+    pub(super) fn is_behind_proxy(&self) -> bool {
+        self.0.contains(RELAY)
+    }
+
+    /// `None` if the URL leaves the port out.
+    pub(super) fn port(&self) -> Option<u16> {
+        let (_host, port) = self.authority().rsplit_once(':')?;
+        port.parse().ok()
     }
 
     /// The whole URL of a path that begins with a slash.

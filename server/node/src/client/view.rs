@@ -105,7 +105,7 @@ impl ClusterView {
                     "the process at {url} does not use this node's directory"
                 )));
             }
-            ask::<NodeStatus>(http, url, "/v1/status", within).await
+            ask_status(http, url, within).await
         }));
         for (node, answer) in nodes.iter().zip(answers.await) {
             let ReportedPeer { id, url } = node;
@@ -266,7 +266,14 @@ fn contains(ids: &[String], id: &str) -> bool {
 /// # Errors
 /// Says why there is no status.
 pub async fn status_of(http: &Http, node: &NodeUrl, within: Duration) -> Result<NodeStatus, String> {
-    ask(http, node, "/v1/status", within).await.map_err(|why| why.to_string())
+    ask_status(http, node, within).await.map_err(|why| why.to_string())
+}
+
+/// Asks for a status, from which `http` also learns whether this URL belongs to a proxy.
+async fn ask_status(http: &Http, node: &NodeUrl, within: Duration) -> Result<NodeStatus, NoStatus> {
+    let status = ask(http, node, "/v1/status", within).await?;
+    http.note_status(node, &status);
+    Ok(status)
 }
 
 /// Why a node gives no status.

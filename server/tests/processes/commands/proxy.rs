@@ -1,4 +1,4 @@
-//! The command line through a proxy that uses TLS, in front of nodes that require a token.
+//! The command line through a tunnel, or a proxy that uses TLS, in front of nodes that require a token.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use rustix::process::Signal;
 use rustls::ServerConfig;
 use rustls::pki_types::PrivateKeyDer;
 use serde_json::Value;
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 
 use crate::fixture::{BlockOn, Launch, STEADY, TOKEN, TestCluster, mini_raft, stderr, stdout, until};
@@ -95,13 +95,44 @@ async fn proxy(nodes: Vec<String>, authorization: String, authority: &Path) -> S
     format!("https://127.0.0.1:{port}")
 }
 
+/// Forwards a free port to this address, as `ssh -L` does, and returns the URL of that port.
+async fn tunnel(address: String) -> String {
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+    let url = format!("http://{}", listener.local_addr().expect("an address"));
+    tokio::spawn(async move {
+        loop {
+            let (mut near, _) = listener.accept().await.expect("a connection");
+            let mut far = TcpStream::connect(&address).await.expect("the node runs");
+            tokio::spawn(async move { tokio::io::copy_bidirectional(&mut near, &mut far).await });
+        }
+    });
+    url
+}
+
+#[test]
+fn every_command_works_through_a_tunnel_to_a_follower() {
+    let test = TestCluster::with_token(3, &[STEADY]);
+    let follower = test.others(&test.leader().id).remove(0);
+    let url = tunnel(test.url(&follower).authority().to_owned()).block_on();
+    let access = ["--url", &url, "--client-token-file", "token"];
+    let status = test.json(&[&["status"], &access[..]].concat());
+    for (number, id) in test.ids().iter().enumerate() {
+        assert_eq!(status["nodes"][number]["url"], format!("{url}/v1/cluster/{id}"));
+    }
+    assert_every_command_works(&test, &access);
+}
+
 #[test]
 fn every_command_works_through_a_proxy_that_uses_tls() {
     let (test, url) = behind_proxy();
     let access = ["--url", &url, "--client-token-file", "token", "--ca-file", "authority.pem"];
-    let done = |args: &[&str]| test.done(&[args, &access].concat());
+    assert_every_command_works(&test, &access);
+}
+
+fn assert_every_command_works(test: &TestCluster, access: &[&str]) {
+    let done = |args: &[&str]| test.done(&[args, access].concat());
     for round in 0..4 {
-        // Each time another node receives the request, and only the leader can process it.
+        // A proxy gives each request to another node, and only the leader can process it.
         assert!(done(&["set", "a", &round.to_string()]).contains("by entry"));
         assert_eq!(done(&["get", "a"]), round.to_string());
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
-use super::{ClusterView, NoStatus, NodeAnswer, ask};
+use super::{ClusterView, NoStatus, NodeAnswer, ask_status};
 use crate::client::{Http, NodeStatus, NodeUrl, ReportedPeer};
 
 impl ClusterView {
@@ -118,8 +118,7 @@ impl ClusterView {
                 new.push(url);
             }
         }
-        let answers =
-            join_all(new.iter().map(|url| ask::<NodeStatus>(http, url, "/v1/status", within))).await;
+        let answers = join_all(new.iter().map(|url| ask_status(http, url, within))).await;
         for (url, answer) in new.into_iter().zip(answers) {
             if let Err(why @ (NoStatus::Unauthorized(_) | NoStatus::Mistrusted(_))) = &answer {
                 self.failed_checks
