@@ -252,7 +252,7 @@ impl Position {
                 }
             }
             // The watcher did not name an index, so the first event says where the stream begins.
-            (None, None) if !stream.is_foreign => {
+            (None | Some("position"), None) if !stream.is_foreign => {
                 ensure!(id <= committed, "it begins after index {id}, which is not committed");
             }
             (name, _) => bail!("it sends the event {:?} with the id {id}", name.unwrap_or_default()),

@@ -68,7 +68,7 @@ pub(super) fn accepts_only_events(headers: &HeaderMap) -> bool {
 }
 
 /// An event with an id only: the current position in the stream. A browser does not show an event without data to the
-/// page, but remembers the id. When it reconnects, the stream continues after that position.
+/// page. Most remember the id and reconnect with it; the others use the id of the last event that had data.
 pub(super) fn position(id: impl Display) -> Event {
     Event::of(&[("id", &id.to_string())])
 }

@@ -52,7 +52,13 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
             let now = watcher.position();
             // If the last id is not an index, it is unknown which changes the client has missed.
             let has_unknown_id = last_id.is_some() && last_seen.is_none();
-            let first = if has_unknown_id { lagged(1, now, now) } else { position_of(&watcher) };
+            let first = if has_unknown_id {
+                lagged(1, now, now)
+            } else if from.is_none() && sse::accepts_only_events(&headers) {
+                first_position(now)
+            } else {
+                position_of(&watcher)
+            };
             (watcher, first)
         }
         // An `EventSource` gives up at any status but 200, and does not show that status to the page. So the
@@ -67,6 +73,14 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
     let wanted = if from.is_some() { Wanted::All } else { Wanted::OnlyNew };
     let events = stream::once(async { first }).chain(events(app.clone(), watcher, permit, wanted));
     Ok(sse::response_of(events.take_until(Box::pin(app.stopped())), &app.turns))
+}
+
+/// Tells an `EventSource` that its watch begins with the index `next`. Some of them, such as Firefox's, ignore an `id`
+/// without data. They would reconnect without a position, and miss the changes in between.
+fn first_position(next: u64) -> Event {
+    let index = next.saturating_sub(1);
+    let data = format!(r#"{{"index":{index}}}"#);
+    Event::of(&[("event", "position"), ("data", &data), ("id", &index.to_string())])
 }
 
 fn gone(compacted: Compacted) -> Problem {

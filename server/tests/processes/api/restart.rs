@@ -28,6 +28,7 @@ fn start_alone(test: &TestCluster) {
 /// whether `lagged` came before it.
 fn watch_until_a_new_write(test: &TestCluster) -> bool {
     let mut watcher = Listener::open(test, "/v1/watch", "Accept: text/event-stream\r\n");
+    assert_eq!(watcher.next().name, "position");
     // Without a leader for long, node-0 would end the stream. So the other node is the first to stand for election.
     test.spawn_with("node-1", &[]);
     test.put("city", "Bergen");

@@ -38,6 +38,26 @@ fn a_watcher_that_disconnects_before_the_first_change_misses_none() {
     assert!(missed.name == "change" && missed.data.contains(r#""value":"missed""#), "{missed:?}");
 }
 
+/// Firefox ignores an `id` without data.
+#[test]
+fn an_event_source_without_a_position_gets_its_first_one_with_data() {
+    const ACCEPT: &str = "Accept: text/event-stream\r\n";
+    let test = TestCluster::start(1, &[]);
+    test.put("before", "1");
+    let first = Listener::open(&test, "/v1/watch", ACCEPT).next();
+    assert_eq!(first.name, "position");
+    assert_eq!(first.data, format!(r#"{{"index":{}}}"#, first.id));
+    test.put("a", "missed");
+
+    let index: u64 = first.id.parse().expect("an index");
+    let resumed = Listener::open(&test, "/v1/watch", &format!("{ACCEPT}Last-Event-ID: {index}\r\n"));
+    let with_from = Listener::open(&test, &format!("/v1/watch?from={}", index + 1), ACCEPT);
+    for mut watcher in [resumed, with_from] {
+        assert_eq!(watcher.next(), Heard { id: first.id.clone(), ..Heard::default() });
+        assert!(watcher.next().data.contains(r#""value":"missed""#));
+    }
+}
+
 /// A browser gives up at any status but 200, and does not show that status to the page.
 #[test]
 fn a_browser_that_comes_back_too_late_is_notified_in_the_stream() {
