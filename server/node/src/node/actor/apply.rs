@@ -202,3 +202,6 @@ impl Actor {
         })
     }
 }
+
+#[cfg(all(test, unix))]
+mod tests;
