@@ -24,11 +24,12 @@ pub(crate) struct Cluster {
     /// A thread gives its inbox back when it stops.
     running: BTreeMap<NodeId, JoinHandle<Result<Receiver<Event>>>>,
     stopped: BTreeMap<NodeId, Receiver<Event>>,
+    client_id: u64,
     last_request: u64,
 }
 
 impl Cluster {
-    pub(crate) fn new(folder: &Path) -> Cluster {
+    pub(crate) fn new(folder: &Path) -> Result<Cluster> {
         let mut network = Network::new();
         let mut stopped = BTreeMap::new();
         for id in SERVERS {
@@ -36,7 +37,11 @@ impl Cluster {
             network.insert(id, sender);
             stopped.insert(id, inbox);
         }
-        Cluster { folder: folder.to_owned(), network, running: BTreeMap::new(), stopped, last_request: 0 }
+        // Each start needs a new id. The files remember the requests of earlier starts, so the counter would take the
+        // new ones for repeats, and drop them.
+        let client_id = getrandom::u64()?;
+        let running = BTreeMap::new();
+        Ok(Cluster { folder: folder.to_owned(), network, running, stopped, client_id, last_request: 0 })
     }
 
     pub(crate) fn start(&mut self, id: NodeId) -> Result<()> {
@@ -72,7 +77,7 @@ impl Cluster {
     /// Tries all running servers, because only the leader accepts a write.
     pub(crate) fn add(&mut self, amount: u64) -> Result<u64> {
         self.last_request += 1;
-        let command = Add { request: self.last_request, amount };
+        let command = Add { client: self.client_id, request: self.last_request, amount };
         let servers: Vec<NodeId> = self.running.keys().copied().collect();
         self.ask(&servers, |client| Event::Add(command, client))
     }

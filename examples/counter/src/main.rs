@@ -15,16 +15,18 @@ use cluster::{Cluster, SERVERS};
 
 fn main() -> Result<()> {
     let folder = tempfile::tempdir()?;
-    let mut cluster = Cluster::new(folder.path());
+    let mut cluster = Cluster::new(folder.path())?;
 
     println!("Three servers start, and a client adds 1 five times.");
     for id in SERVERS {
         cluster.start(id)?;
     }
+    // This is 0, unless you give the cluster a folder that it has used before.
+    let initial = cluster.read(NodeId(0))?;
     for _ in 0..5 {
         cluster.add(1)?;
     }
-    check_counters(&mut cluster, 5)?;
+    check_counters(&mut cluster, initial + 5)?;
 
     println!("node-2 stops. The client adds 1 twenty times, and the others compact their logs.");
     cluster.stop(NodeId(2))?;
@@ -34,14 +36,19 @@ fn main() -> Result<()> {
 
     println!("node-2 restarts, and catches up.");
     cluster.start(NodeId(2))?;
-    check_counters(&mut cluster, 25)?;
+    check_counters(&mut cluster, initial + 25)?;
 
     println!("All servers stop, and restart from their files.");
     cluster.stop_all()?;
+    let mut cluster = Cluster::new(folder.path())?;
     for id in SERVERS {
         cluster.start(id)?;
     }
-    check_counters(&mut cluster, 25)?;
+    check_counters(&mut cluster, initial + 25)?;
+
+    println!("The client has restarted too, and adds 1.");
+    cluster.add(1)?;
+    check_counters(&mut cluster, initial + 26)?;
     cluster.stop_all()
 }
 

@@ -8,4 +8,5 @@ fn every_server_restarts_from_a_snapshot_and_reads_the_sum() {
     let (_, after_restart) = text.split_once("restart from their files").expect("the last part");
     assert_eq!(after_restart.matches("restores a snapshot").count(), 3, "{text}");
     assert_eq!(after_restart.matches("reads 25").count(), 3, "{text}");
+    assert_eq!(after_restart.matches("reads 26").count(), 3, "a new client's write counts: {text}");
 }
