@@ -67,10 +67,10 @@ pub(crate) struct StartArgs {
     #[arg(long, value_name = "true|false", num_args = 0..=1, default_missing_value = "true", require_equals = true, hide_possible_values = true)]
     tls: Option<bool>,
 
-    /// Give up after this time, for example 30 (seconds), 500ms or 2m. The time starts again whenever a node has loaded
-    /// more of its data.
-    #[arg(long, value_name = "TIME", default_value = "30", value_parser = duration)]
-    timeout: Duration,
+    /// Give up after this time, for example 30 (seconds), 500ms or 2m [default: 30, or four of the longest election
+    /// timeouts if that is more]. The time starts again whenever a node has loaded more of its data.
+    #[arg(long, value_name = "TIME", value_parser = duration)]
+    timeout: Option<Duration>,
 
     /// How to print the result.
     #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
@@ -158,9 +158,13 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
     {
         has_new_flags |= cluster.ask_for_token(file)?;
     }
+    let timeout = match args.timeout {
+        Some(timeout) => timeout,
+        None => cluster.start_timeout()?,
+    };
     let bar = waits::spinner("starting");
     let started =
-        runtime::block_on(cluster.start(args.timeout, &mut |progress| bar.set_message(harmless(progress))));
+        runtime::block_on(cluster.start(timeout, &mut |progress| bar.set_message(harmless(progress))));
     bar.finish_and_clear();
     let started = started.map_err(|error| with_damage_warning(error, &cluster))?;
     has_new_flags |= asks_only_for_chaos && started.view.answers().any(|status| !status.chaos);

@@ -3,6 +3,7 @@
 
 use std::ffi::OsString;
 use std::path::{Path, absolute};
+use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
 use clap::{Args, Command, FromArgMatches};
@@ -90,6 +91,15 @@ pub(super) fn token_of_nodes(flags: &[String]) -> anyhow::Result<Option<Token>> 
     token.map(|token| as_clients_show_it(&token)).transpose()
 }
 
+/// How long nodes with these flags may take to elect their first leader.
+pub(super) fn start_timeout(flags: &[String]) -> anyhow::Result<Duration> {
+    const AT_LEAST: Duration = Duration::from_secs(30);
+    // The first election begins only after a timeout, and each split vote costs another.
+    const ELECTION_TIMEOUTS: u32 = 4;
+    let election_timeout = NodeSettings::election_timeout_max_of(&parsed(flags)?, &variable_of_nodes)?;
+    Ok(AT_LEAST.max(election_timeout * ELECTION_TIMEOUTS))
+}
+
 /// Looks up an environment variable as the nodes see it. They are started without [`TOKEN_VARIABLE`].
 fn variable_of_nodes(name: &str) -> Option<OsString> {
     if name == TOKEN_VARIABLE { None } else { std::env::var_os(name) }
@@ -156,6 +166,13 @@ mod tests {
         assert_eq!(token(&[&config]), token_in(&own));
         assert_eq!(token(&[&config, &format!("--client-token-file={other}")]), token_in(&other));
         assert!(token_of_nodes(&owned(&["--client-token-file=/nowhere"])).is_err());
+    }
+
+    #[test]
+    fn a_start_has_time_for_several_slow_elections() {
+        let seconds = |flags: &[&str]| start_timeout(&owned(flags)).expect("valid flags").as_secs();
+        assert_eq!(seconds(&[]), 30);
+        assert_eq!(seconds(&["--election-timeout-ms", "15000,20000"]), 80);
     }
 
     #[test]

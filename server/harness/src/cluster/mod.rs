@@ -191,6 +191,14 @@ impl LocalCluster {
         self.flags = vec![flags::CHAOS.to_owned()];
     }
 
+    /// A time limit for [`start`](Self::start) that suits the election timeouts of the nodes.
+    ///
+    /// # Errors
+    /// If their settings cannot be read.
+    pub fn start_timeout(&self) -> anyhow::Result<Duration> {
+        flags::start_timeout(&self.manifest.flags)
+    }
+
     pub fn dir(&self) -> &Path {
         &self.dir
     }

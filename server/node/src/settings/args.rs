@@ -60,7 +60,8 @@ pub struct NodeArgs {
     /// The range of the election timeout [default: 500,1000].
     #[arg(long, value_name = "MIN,MAX")]
     pub election_timeout_ms: Option<String>,
-    /// How often a leader sends heartbeats [default: 100].
+    /// How often a leader sends heartbeats [default: 100]. If the shortest election timeout is below 200, the default
+    /// is a third of it.
     #[arg(long, value_name = "MS")]
     pub heartbeat_ms: Option<String>,
     /// Take a snapshot after this many log entries, or after 64 MiB [default: when the log has half the size of the

@@ -58,7 +58,7 @@ pub mod defaults {
     pub const ELECTION_TIMEOUT_MIN_MS: u64 = 500;
     /// Maximum election timeout, in milliseconds.
     pub const ELECTION_TIMEOUT_MAX_MS: u64 = 1000;
-    /// Interval between the heartbeats of a leader, in milliseconds.
+    /// Interval between the heartbeats of a leader, in milliseconds, unless the election timeout needs a shorter one.
     pub const HEARTBEAT_MS: u64 = 100;
     /// Maximum number of open connections.
     pub const MAX_CONNECTIONS: usize = super::Limits::DEFAULT.connections;
@@ -150,6 +150,17 @@ impl NodeSettings {
         environment: Environment<'_>,
     ) -> Result<Option<ClientToken>, SettingsMistakes> {
         resolve::client_token(args, environment)
+    }
+
+    /// The longest election timeout of a node with these flags and variables. Other settings are not checked.
+    ///
+    /// # Errors
+    /// When the timeouts are wrong, or the file with the settings cannot be read.
+    pub fn election_timeout_max_of(
+        args: &NodeArgs,
+        environment: Environment<'_>,
+    ) -> Result<Duration, SettingsMistakes> {
+        resolve::election_timeout_max(args, environment)
     }
 
     /// The voters of a cluster that begins with these settings; none if the node joins a running cluster.

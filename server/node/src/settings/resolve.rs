@@ -63,6 +63,19 @@ pub(super) fn client_token(
     if values.mistakes.is_empty() { Ok(token) } else { Err(SettingsMistakes(values.mistakes)) }
 }
 
+pub(super) fn election_timeout_max(
+    args: &NodeArgs,
+    environment: Environment<'_>,
+) -> Result<Duration, SettingsMistakes> {
+    let mut values = Values::gather(args, environment);
+    let (_, max) = values.election_timeout_ms();
+    if values.mistakes.is_empty() {
+        Ok(Duration::from_millis(max))
+    } else {
+        Err(SettingsMistakes(values.mistakes))
+    }
+}
+
 /// Returns `None` only if it has noted a mistake. Checks every value first, so that all mistakes are reported at once.
 fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSettings> {
     let id = values.required("id", "say which node this is, as in --id node-0", node_id);
@@ -74,10 +87,8 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
     let listen = values.listen(own.as_ref());
     let data = values.required("data", "name the node's data directory, as in --data data/node-0", path);
     let cluster = values.optional("cluster", parsed("as in --cluster my-cluster"));
-    let (min, max) = values
-        .optional("election_timeout_ms", range_ms)
-        .unwrap_or((defaults::ELECTION_TIMEOUT_MIN_MS, defaults::ELECTION_TIMEOUT_MAX_MS));
-    let heartbeat = values.optional("heartbeat_ms", number(SPAN_MS)).unwrap_or(defaults::HEARTBEAT_MS);
+    let (min, max) = values.election_timeout_ms();
+    let heartbeat = values.optional("heartbeat_ms", number(SPAN_MS)).unwrap_or(default_heartbeat_ms(min));
     values.check_heartbeat(heartbeat, min);
     let snapshot_every = values.optional("snapshot_every", number(1..=1_000_000_000));
     let default_quota = quota::quota_for_one_of(1);
@@ -130,6 +141,15 @@ fn settings(values: &mut Values, environment: Environment<'_>) -> Option<NodeSet
         inject_disk_faults,
         warnings: std::mem::take(&mut values.warnings),
     })
+}
+
+/// The usual interval if two heartbeats fit into the shortest election timeout, and otherwise a third of that timeout.
+fn default_heartbeat_ms(election_min: u64) -> u64 {
+    if defaults::HEARTBEAT_MS * 2 <= election_min {
+        defaults::HEARTBEAT_MS
+    } else {
+        (election_min / 3).max(*SPAN_MS.start())
+    }
 }
 
 fn node_id(text: &str) -> Result<NodeId, BadValue> {
@@ -301,6 +321,12 @@ impl Values {
                 None
             }
         }
+    }
+
+    /// The shortest and the longest election timeout.
+    fn election_timeout_ms(&mut self) -> (u64, u64) {
+        self.optional("election_timeout_ms", range_ms)
+            .unwrap_or((defaults::ELECTION_TIMEOUT_MIN_MS, defaults::ELECTION_TIMEOUT_MAX_MS))
     }
 
     /// Makes sure that two heartbeats fit into an election timeout, so that one lost heartbeat does not cause an

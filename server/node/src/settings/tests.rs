@@ -192,6 +192,17 @@ fn every_mistake_is_named_at_once_with_its_origin() {
 }
 
 #[test]
+fn the_default_heartbeat_is_shorter_only_if_the_election_timeout_needs_that() {
+    let user = User::new();
+    for (timeouts, heartbeat_ms) in [("10,20", 5), ("150,300", 50), ("200,400", 100), ("15000,20000", 100)] {
+        let settings = user.settings(&node(&["--election-timeout-ms", timeouts]));
+        assert_eq!(settings.heartbeat, Duration::from_millis(heartbeat_ms), "{timeouts}");
+    }
+    let given = user.mistakes(&node(&["--election-timeout-ms", "150,300", "--heartbeat-ms", "100"]));
+    assert!(given[0].contains("too rare"), "{given:?}");
+}
+
+#[test]
 fn mistakes_between_settings_are_named_too() {
     let user = User::new();
     let found = user.mistakes(&["--id", "node-7", "--peers", PEERS, "--data", "d", "--heartbeat-ms", "300"]);
