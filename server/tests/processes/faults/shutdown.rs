@@ -114,3 +114,44 @@ fn a_terminated_leader_tries_another_successor_if_the_first_does_not_take_over()
     test.resume(&others[1]);
     test.until_logged(&leader, &format!("leadership was handed over to {}", others[1]));
 }
+
+/// Three nodes whose leader, node-0, would wait a minute for a successor, and two for its own end.
+fn cluster_with_slow_leader() -> TestCluster {
+    let test = TestCluster::start(3, &[STEADY]);
+    test.make_leader("node-1");
+    test.restart_with("node-0", &["--election-timeout-ms=59000,60000"]);
+    test.make_leader("node-0");
+    test
+}
+
+#[test]
+fn a_terminated_leader_waits_neither_for_a_successor_nor_for_a_commit_once_the_others_have_ended() {
+    let test = cluster_with_slow_leader();
+    test.pause("node-1");
+    test.pause("node-2");
+    let before = test.status("node-0").last_index;
+    let write = test.ask_in_background("node-0", put_once("k", "v"));
+    test.until("node-0", "the entry of the write", |status| status.last_index > before);
+    test.signal("node-0", Signal::TERM);
+    test.until_logged("node-0", "handing leadership over before the end");
+    test.kill_together(&["node-1", "node-2"]);
+    assert_eq!(test.until_ended("node-0").code(), Some(0));
+    assert_eq!(problem(&write.block_on().expect("an answer"))["outcome"], "unknown");
+    assert!(!test.log("node-0").contains("lost the leadership"), "it has waited for an election timeout");
+}
+
+#[test]
+fn a_terminated_leader_turns_to_another_successor_when_the_first_ends() {
+    let test = cluster_with_slow_leader();
+    // The leader chooses the follower with the longer log first.
+    test.pause("node-2");
+    assert_eq!(test.ask("node-0", &put_once("k", "v")).status, 201);
+    test.pause("node-1");
+    test.signal("node-0", Signal::TERM);
+    test.until_logged("node-0", "handing leadership over before the end");
+    test.kill("node-1");
+    // node-2 is still silent, so after an election timeout the leader would step down instead.
+    test.until_logged("node-0", "before the end to=node-2");
+    test.resume("node-2");
+    test.until_logged("node-0", "leadership was handed over to node-2");
+}

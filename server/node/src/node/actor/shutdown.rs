@@ -18,20 +18,21 @@ impl Actor {
         self.transfer_if_stopping();
     }
 
-    /// Hands leadership over before the end. If the first successor does not take over, there is time for another.
+    /// Hands leadership over before the end. If the first successor has ended or does not take over, tries another.
     pub(super) fn transfer_if_stopping(&mut self) {
         if self.stopping.is_some()
             && self.node.role() == RoleName::Leader
-            && self.node.transferring_to().is_none()
+            && self.node.transferring_to().is_none_or(|to| self.peers.is_unreachable(to))
             && let Some(to) = self.successor()
+            && !self.peers.is_unreachable(to)
         {
             tracing::info!(%to, "handing leadership over before the end");
             self.step(Input::TransferLeadership(to));
         }
     }
 
-    /// Whether the node may stop now: it was told to, no longer leads others and has answered all requests, or has run
-    /// out of time for that.
+    /// Whether the node may stop now: it was told to, no longer leads others and has answered all requests, or has no
+    /// time or no majority left for that.
     pub(super) fn may_stop(&self) -> bool {
         let Some(since) = self.stopping else { return false };
         let time_limit = Duration::from_micros(self.node.config().election_timeout_max.0) * 2;
@@ -40,7 +41,14 @@ impl Actor {
         let UnansweredRequests { writes, changes, reads, transfers, .. } = &self.waiting;
         let has_answered_all =
             writes.is_empty() && changes.is_empty() && reads.is_empty() && transfers.is_empty();
-        (!leads_others && has_answered_all) || since.elapsed() > time_limit
+        (!leads_others && has_answered_all) || since.elapsed() > time_limit || !self.reaches_majority()
+    }
+
+    /// Without a majority, no successor can win, and no write can commit. That is usual when a whole cluster stops.
+    fn reaches_majority(&self) -> bool {
+        let configuration = self.node.configuration();
+        let reachable = configuration.voters().iter().filter(|voter| !self.peers.is_unreachable(**voter));
+        reachable.count() >= configuration.quorum()
     }
 
     /// Answers the requests that still wait, because this node will not learn what becomes of them.

@@ -78,8 +78,9 @@ impl Actor {
 
     /// The best node to take over: one that answers, and among those the one with most of the log.
     pub(super) fn successor(&self) -> Option<NodeId> {
-        let best = self.possible_successors().max_by_key(|(_, progress)| {
-            (self.is_answering(progress), progress.match_index, progress.heard_at)
+        let best = self.possible_successors().max_by_key(|(id, progress)| {
+            let is_reachable = !self.peers.is_unreachable(*id);
+            (is_reachable, self.is_answering(progress), progress.match_index, progress.heard_at)
         });
         best.map(|(id, _)| id)
     }

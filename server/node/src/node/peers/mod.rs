@@ -24,7 +24,7 @@ pub(super) mod refusal_log;
 
 use std::collections::{BTreeMap, btree_map};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, bail};
@@ -78,6 +78,8 @@ pub(super) struct PeerQueues {
     addresses: platform::watch::Receiver<KnownAddresses>,
     /// The configuration in use.
     members: platform::watch::Sender<Configuration>,
+    /// For each peer, whether the last attempt to connect to it has failed.
+    unreachable: BTreeMap<NodeId, Arc<AtomicBool>>,
 }
 
 fn is_for_election(message: &Message) -> bool {
@@ -122,6 +124,7 @@ impl PeerQueues {
             limits: *limits,
             addresses: membership.addresses().subscribe(),
             members: platform::watch::Sender::default(),
+            unreachable: BTreeMap::new(),
         };
         peers.start_links(Some(peers.first_hellos_open.clone()));
         peers
@@ -146,6 +149,7 @@ impl PeerQueues {
                 disk_report: self.disk_report.subscribe(),
                 next_report_at: Instant::now(),
                 members: self.members.subscribe(),
+                is_unreachable: self.unreachable.entry(peer).or_default().clone(),
                 first_hellos_open: first_hellos_open.clone(),
             };
             tokio::spawn(link.run());
@@ -171,6 +175,12 @@ impl PeerQueues {
     /// heartbeat.
     pub(super) fn report_disk(&self, disk_status: DiskStatus) {
         self.disk_report.send_replace(Some(disk_status));
+    }
+
+    /// Whether the last attempt to connect to this peer has failed. That shows the end of its process at once, whereas
+    /// its silence shows it only after an election timeout.
+    pub(super) fn is_unreachable(&self, peer: NodeId) -> bool {
+        self.unreachable.get(&peer).is_some_and(|has_failed| has_failed.load(Ordering::Relaxed))
     }
 
     /// The number of messages to peers, and how many of them never left this node.
@@ -236,6 +246,7 @@ struct PeerLink {
     disk_report: watch::Receiver<Option<DiskStatus>>,
     next_report_at: Instant,
     members: platform::watch::Receiver<Configuration>,
+    is_unreachable: Arc<AtomicBool>,
     /// The counter in [`PeerQueues`]; `None` once this link has lowered it.
     first_hellos_open: Option<Arc<AtomicUsize>>,
 }
@@ -308,6 +319,7 @@ impl PeerLink {
     async fn connect_and_send(&mut self) -> Result<()> {
         let authority = self.membership.addresses().authority_of(self.peer);
         let connected = self.peer_auth.connect(self.peer).await;
+        self.is_unreachable.store(connected.is_err(), Ordering::Relaxed);
         // Elections need not wait for this peer any longer, even if it is down. But a refused node must not vote.
         let is_refused = connected.as_ref().is_ok_and(|(_, reply)| reply.refusal.is_some());
         if !is_refused && let Some(open) = self.first_hellos_open.take() {
