@@ -39,7 +39,13 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
         ),
         Err(error) => return Err(error).with_context(|| format!("cannot write {name}")),
     }
-    let readers = if cfg!(unix) { "only you can read" } else { "has the access rights of its folder" };
+    let readers = if !cfg!(unix) {
+        "has the access rights of its folder"
+    } else if secret_file::is_private(&args.file) {
+        "only you can read"
+    } else {
+        "others may read, because its drive has no file permissions: make one on another drive"
+    };
     pipe::to_stderr(&format!("wrote a new secret to {name}, which {readers}\n"))?;
     Ok(ExitCode::SUCCESS)
 }

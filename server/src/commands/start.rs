@@ -11,6 +11,7 @@ use mini_raft_harness::cluster::{
     ClusterShape, LocalCluster, Started, TOKEN_FLAG, ca_file, token_flag, validate_flags,
 };
 use mini_raft_node::platform::os;
+use mini_raft_node::settings::secret_file;
 use mini_raft_node::storage::{Inspection, ProblemKind};
 use serde_json::json;
 
@@ -141,6 +142,12 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
     ensure!(
         !(args.no_client_token && names_token),
         "--no-client-token and {TOKEN_FLAG} contradict each other"
+    );
+    ensure!(
+        !secret_file::drive_lacks_permissions(&args.dir.join("secret")),
+        "{} is on a drive without file permissions, where others could change the cluster's secret: choose a \
+         directory on another drive, as in `mini-raft start --dir ~/.mini-raft`",
+        args.dir.display()
     );
     let shape = ClusterShape { nodes: args.nodes, base_port: args.base_port, flags: args.flags.clone() };
     let mut cluster = LocalCluster::open_or_create(&args.dir, &shape, &this_program()?)?;

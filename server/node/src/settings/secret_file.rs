@@ -53,6 +53,28 @@ pub fn create(path: &Path) -> io::Result<()> {
     file.persist_noclobber(path).map(drop).map_err(|error| error.error)
 }
 
+/// Whether only its owner has access to this file.
+pub fn is_private(path: &Path) -> bool {
+    fs::metadata(path).is_ok_and(|file| os::mode(&file) & ACCESSIBLE_BY_OTHERS == 0)
+}
+
+/// Whether others may write a file at this path even after `chmod 600`, as on a Windows drive under WSL. The path need
+/// not exist yet. Returns `false` if no file can be created there to try it.
+pub fn drive_lacks_permissions(path: &Path) -> bool {
+    mode_after_chmod(path).is_some_and(|mode| mode & WRITABLE_BY_OTHERS != 0)
+}
+
+/// Tries `chmod 600` on a temporary file in the nearest directory that exists.
+fn mode_after_chmod(path: &Path) -> Option<u32> {
+    let path = path.canonicalize().or_else(|_| std::path::absolute(path)).ok()?;
+    let directory = path.ancestors().find(|ancestor| ancestor.is_dir())?;
+    let probe = tempfile::NamedTempFile::new_in(directory).ok()?;
+    // Some drives refuse this, and others ignore it. The mode shows both.
+    let _ = os::make_private(probe.as_file());
+    let metadata = probe.as_file().metadata().ok()?;
+    Some(os::mode(&metadata))
+}
+
 /// Reads the file that a setting names. Returns a warning too if all users may read it.
 pub(super) fn read(path: &Path) -> Result<(SecretFile, Option<String>), BadValue> {
     let read = open(path, "name a file that this user may read")?;
@@ -75,13 +97,22 @@ pub(super) fn check_mode(path: &Path, mode: u32) -> Result<Option<String>, BadVa
                 shell_word(path)
             )));
         }
+        if drive_lacks_permissions(path) {
+            return Err(BadValue::new(
+                what,
+                "its drive has no file permissions, so keep it on another drive",
+            ));
+        }
         return Err(BadValue::new(what, restrict));
     }
     if mode & READABLE_BY_ALL == 0 {
         return Ok(None);
     }
     // This is not an error, because containers mount secrets that all their users may read.
-    Ok(Some(format!("every user of this machine may read the secret in {}: {restrict}", path.display())))
+    Ok(Some(format!(
+        "every user of this machine may read the secret in {}. On a drive with file permissions, run: {restrict}",
+        path.display()
+    )))
 }
 
 /// How to replace a file without a usable secret.
@@ -138,6 +169,9 @@ fn check_private(path: &Path, forbidden_mode: u32, advice: &str) -> Result<(), B
     }
     if os::mode(&metadata) & forbidden_mode != 0 {
         let what = format!("others may read or write {}", path.display());
+        if mode_after_chmod(path).is_some_and(|mode| mode & forbidden_mode != 0) {
+            return Err(BadValue::new(what, format!("its drive has no file permissions, so {advice}")));
+        }
         return Err(BadValue::new(what, format!("chmod go-rwx {}, or {advice}", shell_word(path))));
     }
     Ok(())

@@ -26,6 +26,10 @@ pub(crate) fn mode(_file: &Metadata) -> u32 {
     0o600
 }
 
+pub(crate) fn make_private(_file: &File) -> io::Result<()> {
+    Ok(())
+}
+
 pub(crate) fn user_id() -> u32 {
     0
 }
