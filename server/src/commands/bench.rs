@@ -130,7 +130,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     };
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => json_text(&report),
-        OutputFormat::Text => text(&report),
+        OutputFormat::Text => text(&report, args.work),
     })?;
     Ok(if report.requests == 0 { ExitCode::from(FAILED) } else { ExitCode::SUCCESS })
 }
@@ -233,7 +233,7 @@ fn progress(span: Duration) -> ProgressBar {
     bar.with_style(style)
 }
 
-fn text(report: &BenchReport) -> String {
+fn text(report: &BenchReport, work: Work) -> String {
     let BenchReport { clients, seconds, requests, failures, requests_per_second, .. } = report;
     let mut text = format!(
         "{requests} requests of {clients} clients in {seconds:.1} s: {requests_per_second:.0} a second, {failures} failed\n\
@@ -242,6 +242,9 @@ fn text(report: &BenchReport) -> String {
     );
     if let Some(why) = &report.one_failure {
         text.push_str(&format!("one that failed: {}\n", harmless(why)));
+    }
+    if work != Work::Read {
+        text.push_str("any keys that this run wrote stay in the cluster: their names begin with bench-\n");
     }
     text
 }

@@ -23,6 +23,7 @@ Flags take precedence over variables, and variables over the file.
 
 On SIGTERM or Ctrl-C, the node transfers its leadership, answers the requests in progress, and ends with exit code 0.
 On SIGHUP, it reads the files of its client token, certificate, key and authorities again.
+So closing its terminal does not end the node: press Ctrl-C first, or use `kill PID` afterwards.
 Exit codes: 0 stopped; 1 it could not start, or a peer refused it; 2 bad settings, all of them named.")]
 pub(crate) struct Args {
     #[command(flatten)]

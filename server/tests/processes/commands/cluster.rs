@@ -447,3 +447,14 @@ fn the_demo_kills_the_node_that_leads_after_its_pause() {
     let (text, leader) = (stdout(&demo.output()), moved["leader"].as_str().expect("a leader"));
     assert!(text.contains(&format!("kill -9 {leader}, after")) && text.contains("That is Raft"), "{text}");
 }
+
+#[test]
+fn bench_and_node_say_what_they_leave_behind() {
+    let test = TestCluster::start(1, &[]);
+    for (work, writes) in [("read", false), ("write", true), ("mixed", true)] {
+        let text = test.done(&["bench", "--work", work, "--for", "10ms", "--clients", "1"]);
+        assert_eq!(text.contains("stay in the cluster"), writes, "{text}");
+        assert_eq!(test.get("bench-0").is_some(), writes);
+    }
+    assert!(test.done(&["node", "--help"]).contains("closing its terminal does not end"));
+}
