@@ -105,7 +105,7 @@ async fn failures_of_members(http: &Http, manifest: &Manifest, args: &Args) -> V
     let nodes = manifest.urls();
     let checks = nodes.iter().map(async |node| {
         if taken.contains(&node.url) {
-            Some(format!("{} does not run, and another program listens at {}", node.id, node.url))
+            Some(format!("{} does not run, and another process listens at {}", node.id, node.url))
         } else {
             failure_of(http, &node.url, args).await
         }

@@ -13,17 +13,16 @@ pub mod private;
 
 mod certificates;
 mod flags;
+mod ports;
 mod start;
 mod stop;
 
 use std::collections::BTreeMap;
 use std::fs::{File, TryLockError};
 use std::io::{self, Read, Seek, SeekFrom};
-use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context, bail};
 use data_encoding::HEXLOWER;
@@ -299,7 +298,7 @@ impl LocalCluster {
         if member.is_running() {
             bail!("{id} runs already");
         }
-        must_be_free(&member)?;
+        ports::must_be_free(&member)?;
         let mut command = self.command_for(&member)?;
         let log = private::options()
             .append(true)
@@ -422,31 +421,6 @@ fn random_hex(bytes: usize) -> anyhow::Result<String> {
     let mut random = vec![0; bytes];
     getrandom::fill(&mut random).context("cannot get random bytes from the system")?;
     Ok(HEXLOWER.encode(&random))
-}
-
-/// Fails if the port of this node is in use. The node cannot get another port, because a cluster keeps its ports.
-fn must_be_free(member: &ManifestNode) -> anyhow::Result<()> {
-    let advice = "end that one, or start a new cluster in another --dir with another --base-port";
-    port_must_be_free(&member.id, member.port, advice)
-}
-
-/// Fails if the port of this node stays in use for more than a moment. The error ends with `advice`.
-#[expect(clippy::disallowed_methods, reason = "nobody tells when a port becomes free")]
-fn port_must_be_free(id: &str, port: u16, advice: &str) -> anyhow::Result<()> {
-    // A node whose directory was removed may still hold the port, but ends within this time.
-    const WAIT_MAX: Duration = Duration::from_millis(1500);
-    const POLL_INTERVAL: Duration = Duration::from_millis(50);
-    let began = Instant::now();
-    while let Err(error) = TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
-        if error.kind() != io::ErrorKind::AddrInUse {
-            return Err(error).context(format!("port {port} of {id} cannot be listened on"));
-        }
-        if began.elapsed() >= WAIT_MAX {
-            bail!("port {port} of {id} is in use by another program: {advice}");
-        }
-        thread::sleep(POLL_INTERVAL);
-    }
-    Ok(())
 }
 
 /// The last lines of a file, but nothing before the byte offset `from`.

@@ -13,7 +13,8 @@ use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
 use super::manifest::Manifest;
-use super::{LocalCluster, must_be_free, port_must_be_free, stop_command};
+use super::ports::{must_be_free, port_must_be_free};
+use super::{LocalCluster, stop_command};
 
 const DEFAULT_NODES: u16 = 5;
 const DEFAULT_BASE_PORT: u16 = 8000;
@@ -308,11 +309,7 @@ impl ClusterShape {
     pub(super) fn free_ports(&self) -> anyhow::Result<Vec<u16>> {
         let ports = self.ports()?;
         for (number, &port) in ports.iter().enumerate() {
-            port_must_be_free(
-                &format!("node-{number}"),
-                port,
-                "end that one, or choose another --base-port",
-            )?;
+            port_must_be_free(&format!("node-{number}"), port, "choose another --base-port")?;
         }
         Ok(ports)
     }

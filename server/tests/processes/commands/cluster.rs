@@ -6,7 +6,10 @@ use mini_raft_cli::process::OsProcess;
 use rustix::process::Signal;
 use serde_json::Value;
 
-use crate::fixture::{Launch, STEADY, TestCluster, code, copy_dir, mini_raft, run, stderr, stdout, until};
+use crate::fake_nodes::{fake, stranger};
+use crate::fixture::{
+    BlockOn, Launch, STEADY, TestCluster, code, copy_dir, mini_raft, run, stderr, stdout, until,
+};
 
 /// The processes that `mini-raft status` reports.
 fn processes(test: &TestCluster) -> Vec<OsProcess> {
@@ -110,6 +113,20 @@ fn a_port_that_is_in_use_is_named_and_nothing_is_left_running() {
     let text = stderr(&output);
     assert!(text.contains(&format!("port {} of node-1 is in use", base + 1)), "{text}");
     assert!(!test.dir().exists(), "nothing is left behind");
+}
+
+#[test]
+fn a_start_in_another_directory_tells_a_node_from_another_program() {
+    let with_tls = TestCluster::new(1);
+    assert_eq!(code(&with_tls.start_command(&["--tls"]).run()), 0);
+    for test in [TestCluster::start(1, &[]), TestCluster::with_token(1, &[]), with_tls] {
+        let text = stderr(&test.start_command(&["--dir", "second"]).run());
+        assert!(text.contains("in use by a Mini-Raft node") && text.contains("--dir"), "{text}");
+    }
+    let (web_server, _) = fake(vec![stranger(200)]).block_on();
+    let (_, port) = web_server.authority().split_once(':').expect("a port");
+    let text = stderr(&TestCluster::new(1).run(&["start", "--nodes", "1", "--base-port", port]));
+    assert!(text.contains("in use by another program"), "{text}");
 }
 
 #[test]
