@@ -4,6 +4,7 @@
 //! the same functions.
 
 use std::convert::Infallible;
+use std::pin::pin;
 
 use axum::Router;
 use axum::body::Body;
@@ -73,7 +74,8 @@ async fn serve_key(app: App, request: Request) -> Response {
         return refusal;
     }
     let method = request.method().clone();
-    let served = async {
+    // `counted` gets only a reference, because it would have room for this large future twice.
+    let served = pin!(async {
         if let Some(refusal) = client_auth::refused(app.client_token.as_ref(), request.headers()) {
             return refusal;
         }
@@ -87,6 +89,6 @@ async fn serve_key(app: App, request: Request) -> Response {
             served.into_response()
         };
         problem::completed(&app, forward::serve(&app, request, here).await)
-    };
+    });
     app.requests.counted(&method, kv::ROUTE_OF_A_KEY.into(), served).await
 }

@@ -129,9 +129,10 @@ async fn serve_connection(
     let service = service_fn(|request: Request<Incoming>| {
         reads.request(!request.body().is_end_stream());
         ends_with_input.note_request(request.uri());
-        let answer = front.clone().serve(request);
+        let front = front.clone();
         async {
-            let answer = answer.await?;
+            // This future is large. If it were created outside the block, the block would have room for it twice.
+            let answer = front.serve(request).await?;
             ends_with_input.note_answer(&answer);
             Ok::<_, Infallible>(slot.close_if_done(answer))
         }
