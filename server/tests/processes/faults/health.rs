@@ -137,7 +137,8 @@ fn a_node_that_answers_at_the_given_url_is_shown_although_it_advertises_another(
     let test = TestCluster::unstarted(2);
     let (real, mistyped) = (test.url("node-0"), test.url("node-1"));
     test.spawn_with("node-0", &["--listen", real.authority(), "--peers", &format!("node-0={mistyped}")]);
-    until_status(&test, &["--url", real.as_str()], &["node-0 leads", "but not at its advertised URL"]);
+    let mistake = format!("but not at its advertised URL {mistyped}");
+    until_status(&test, &["--url", real.as_str()], &["node-0 leads", &mistake]);
 }
 
 #[test]

@@ -98,8 +98,10 @@ impl ClusterView {
                     && !are_of_different_clusters(status, own)
             });
             if let Some(found) = at_given_url {
+                // A mistyped port looks like a proxy, and `why` then names only the way through that.
+                let advertised = found.status.as_ref().ok().and_then(NodeStatus::own_url).unwrap_or(&url);
                 self.misplaced.push(format!(
-                    "{id} answers at {}, but not at its advertised URL: {why}",
+                    "{id} answers at {}, but not at its advertised URL {advertised}: {why}",
                     found.node.url
                 ));
                 answer.node.url = found.node.url.clone();
