@@ -35,7 +35,7 @@ pub struct Limits {
     pub inflight_bytes: u64,
     /// Uncommitted bytes of commands at which a leader refuses further writes.
     pub uncommitted_bytes: u64,
-    /// Maximum bytes of a snapshot in one message.
+    /// Maximum bytes of a snapshot in one message. A leader sends fewer while a link needs too long for them.
     pub snapshot_chunk_bytes: u32,
 
     /// Size of a segment of the log on disk. A segment is larger if a single record needs more space.

@@ -231,25 +231,4 @@ impl Leader {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::simulation::event_log::EventLog;
-    use crate::simulation::run::play;
-
-    fn assert_progress_with(bottleneck: Bottleneck) {
-        let plan = SimulationPlan { nodes: 3, ..SimulationPlan::draw(1) };
-        let report = play(&plan.with_bottleneck(bottleneck), &EventLog::default());
-        assert_eq!(report.problems, [""; 0]);
-        assert_eq!(report.acknowledged, 2 * WRITES);
-    }
-
-    #[test]
-    fn writes_go_on_while_all_disks_are_slow() {
-        assert_progress_with(Bottleneck::Disks { write_ms: 1200 });
-    }
-
-    #[test]
-    fn writes_go_on_while_all_links_are_narrow() {
-        assert_progress_with(Bottleneck::Links { bytes_per_ms: 250 });
-    }
-}
+mod tests;

@@ -53,7 +53,7 @@ pub(super) struct SimulatedCluster {
     pub(super) now_ms: u64,
     /// The length of a slice of time, in milliseconds.
     pub(super) slice_ms: u64,
-    network: MemoryNetwork,
+    pub(super) network: MemoryNetwork,
     event_log: EventLog,
     /// What the nodes have committed.
     pub(super) reference: SharedReference,

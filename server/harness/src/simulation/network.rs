@@ -52,6 +52,8 @@ struct NetworkState {
     links: BTreeMap<(MachineId, MachineId), Vec<Disturbance>>,
     /// When each narrow link has carried all segments that wait for it.
     free_at_ms: BTreeMap<(MachineId, MachineId), u64>,
+    /// Whether a narrow link carries segments in the order in which they were sent. Otherwise connections take turns.
+    has_packet_queues: bool,
     without_power: BTreeSet<MachineId>,
     listeners: BTreeMap<MachineId, Listening>,
     /// End 0 has asked for the connection, and end 1 accepts it. So `1 - end` is the other end.
@@ -137,6 +139,7 @@ impl MemoryNetwork {
             travel_ms,
             links: BTreeMap::new(),
             free_at_ms: BTreeMap::new(),
+            has_packet_queues: false,
             without_power: BTreeSet::new(),
             listeners: BTreeMap::new(),
             connections: BTreeMap::new(),
@@ -170,6 +173,12 @@ impl MemoryNetwork {
     /// Adds a fault to the link from one machine to another.
     pub(super) fn disturb(&self, from: MachineId, to: MachineId, fault: Disturbance) {
         self.state().links.entry((from, to)).or_default().push(fault);
+    }
+
+    /// Gives each narrow link one queue for all its connections, as a network interface has.
+    #[cfg(test)]
+    pub(super) fn use_packet_queues(&self) {
+        self.state().has_packet_queues = true;
     }
 
     /// Ends one fault of a link. Its other faults go on.
@@ -332,6 +341,19 @@ impl NetworkState {
         segment.is_queued = true;
     }
 
+    /// Adds a segment to the packet queue of its link, and returns when it leaves that; `None` if it meets no queue.
+    fn enter_packet_queue(&mut self, id: u64, from: usize, what: &SegmentKind) -> Option<u64> {
+        if !self.has_packet_queues {
+            return None;
+        }
+        let SegmentKind::Data(bytes) = what else { return None };
+        let bytes_per_ms = self.bandwidth(id, from)?;
+        let ends = &self.connections[&id];
+        let free_at_ms = self.free_at_ms.entry((ends[from].machine, ends[1 - from].machine)).or_default();
+        *free_at_ms = self.now_ms.max(*free_at_ms) + (bytes.len() as u64).div_ceil(bytes_per_ms);
+        Some(*free_at_ms)
+    }
+
     /// Sends a segment from end `from` (0 or 1) of the connection `id`, and draws when it arrives at the other end.
     fn send(&mut self, id: u64, from: usize, what: SegmentKind) {
         let ends = &self.connections[&id];
@@ -344,7 +366,9 @@ impl NetworkState {
         // Each segment in each direction has its own random stream.
         let mut rng = Rng::stream(self.seed ^ id, 2 * ends[from].sent + from as u64);
         let travels_ms = rng.between(self.travel_ms.0, self.travel_ms.1) + rng.between(0, delay_ms);
-        let due_ms = self.now_ms + 1 + travels_ms;
+        let leaves_queue_ms = self.enter_packet_queue(id, from, &what);
+        let is_queued = leaves_queue_ms.is_some();
+        let due_ms = leaves_queue_ms.unwrap_or(self.now_ms) + 1 + travels_ms;
         let own = self.end(id, from);
         own.sent += 1;
         if let SegmentKind::Data(bytes) = &what {
@@ -352,7 +376,7 @@ impl NetworkState {
         }
         // Nothing overtakes what was sent before.
         let due_ms = own.in_flight.back().map_or(due_ms, |last| due_ms.max(last.due_ms));
-        own.in_flight.push_back(TcpSegment { due_ms, stuck_since_ms: None, is_queued: false, what });
+        own.in_flight.push_back(TcpSegment { due_ms, stuck_since_ms: None, is_queued, what });
         // Only the first segment of each direction is on the agenda. Its arrival schedules the next one.
         if own.in_flight.len() == 1 {
             self.agenda.insert((due_ms, id, from));

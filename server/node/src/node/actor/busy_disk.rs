@@ -31,7 +31,7 @@ impl Actor {
             let timeout = timer.deadline - timer.started_at;
             self.step(Input::SetElectionDeadline(now + timeout.max(self.node.config().election_timeout_min)));
         } else {
-            self.step(Input::TimerCheck);
+            self.fire_timers();
         }
     }
 

@@ -11,6 +11,7 @@
 //! | the life of the process | `start`, `backlog`, `status`, `shutdown` |
 //! | a read by the lease | `leases` |
 //! | a slow machine | `late_timers`, `follower_probes` |
+//! | a slow link | `sending`, `round_window`, `chunk_size` |
 //! | a slow or full disk | `busy_disk`, `entry_times`, `transfers` |
 //! | an old copy of a disk | `log_on_disk`, `contradiction` |
 
@@ -18,6 +19,7 @@ mod apply;
 mod backlog;
 mod batching;
 mod busy_disk;
+mod chunk_size;
 mod contradiction;
 mod entry_times;
 mod follower_probes;
@@ -27,6 +29,8 @@ mod leases;
 mod leaving;
 mod log_on_disk;
 mod quota;
+mod round_window;
+mod sending;
 mod shutdown;
 mod snapshot_due;
 mod snapshots;
@@ -40,8 +44,8 @@ use std::time::Duration;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{
-    Answer, Body, Configuration, EntryId, Index, Input, MembershipChange, Node, Output, Paper, ProposalId,
-    ReadId, Refusal, RoleName, Term,
+    Answer, Body, Configuration, EntryId, Index, Input, MembershipChange, Node, NodeId, Output, Paper,
+    ProposalId, ReadId, Refusal, RoleName, Term,
 };
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
@@ -54,6 +58,7 @@ use self::leadership::Leadership;
 use self::leases::LeaseGuard;
 use self::log_on_disk::LogOnDisk;
 use self::quota::Quota;
+use self::sending::Pace;
 use self::snapshot_due::SnapshotDue;
 pub(super) use self::start::ActorParts;
 use self::transfers::Transfers;
@@ -87,6 +92,7 @@ pub(super) struct Actor {
     /// The time without progress after which this node reports that it is stalled.
     stall_timeout: Duration,
     peers: PeerQueues,
+    paces: BTreeMap<NodeId, Pace>,
     peer_acks: PeerAcks,
     identity: ClusterIdentity,
     /// Why this node takes no part in its cluster; `None` while it does.
@@ -241,6 +247,7 @@ impl Actor {
                 }
                 self.peer_acks.heard(&message);
                 self.peers.note_reply(&message);
+                self.send_waiting_round(&message);
                 self.suspend_lease_unless_promised(&message, frame.boot);
                 self.recorder.delivered(&self.node, &message, frame);
                 self.step_and_hand_over(message);
@@ -339,18 +346,7 @@ impl Actor {
             self.log_on_disk.given(last.id, self.node.log().last());
             self.disk.write(std::mem::take(&mut out.writes));
         }
-        if self.is_withdrawn() {
-            out.messages.clear();
-        }
-        for message in out.messages.drain(..) {
-            if matches!(message.body, Body::TimeoutNow) {
-                self.note_timeout_now(message.to);
-            }
-            let progress = self.node.progress().find(|(id, _)| *id == message.to);
-            let matched = progress.map_or(Index::ZERO, |(_, progress)| progress.match_index);
-            self.peers
-                .send(message, matched, |message, frame| self.recorder.sent(&self.node, message, frame));
-        }
+        self.send_paced(&mut out.messages);
         if let Some(snapshot) = out.restore.take() {
             self.restore(snapshot);
         }

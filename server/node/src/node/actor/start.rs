@@ -1,5 +1,6 @@
 //! Builds the actor from what the node has found on its disk.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -70,6 +71,7 @@ impl Actor {
             contradiction: recovered.contradiction,
             entry_times: EntryTimes::default(),
             stall_timeout: settings.stall_timeout(),
+            paces: BTreeMap::new(),
             first_leader: None,
             lease_guard: LeaseGuard::default(),
             asked_at: Micros::ZERO,

@@ -1,4 +1,4 @@
-//! Two queues of messages to one peer: what is small and urgent never waits behind log entries or a snapshot.
+//! Two queues of messages to one peer: what is small and urgent overtakes log entries and snapshots.
 //!
 //! Votes and answers are urgent. So is an AppendEntries without entries, if it names an entry that the follower is
 //! known to have: it only asks whether the follower is there. Messages that replicate the log keep their order. So do
@@ -9,6 +9,9 @@ use mini_raft_protocol::{Body, Index, Message};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
 use super::already_sent::AlreadySent;
+
+/// After this many urgent messages in a row, the log gets a turn, so that it advances however many there are.
+const URGENT_IN_A_ROW_MAX: u64 = 8;
 
 /// A message, and the counter of the frame that will carry it.
 #[derive(Debug)]
@@ -30,6 +33,8 @@ pub(super) struct Outbox {
 pub(super) struct Messages {
     urgent: Receiver<Numbered>,
     replication: Receiver<Numbered>,
+    /// The number of urgent messages that were taken since the log's last turn.
+    urgent_in_a_row: u64,
 }
 
 /// Creates the queues, each for this many messages, and returns both ends.
@@ -37,7 +42,7 @@ pub(super) fn outbox(messages_max: usize) -> (Outbox, Messages) {
     let ((to_urgent, urgent), (to_replication, replication)) = (channel(messages_max), channel(messages_max));
     let outbox =
         Outbox { urgent: to_urgent, replication: to_replication, already_sent: AlreadySent::default() };
-    (outbox, Messages { urgent, replication })
+    (outbox, Messages { urgent, replication, urgent_in_a_row: 0 })
 }
 
 impl Outbox {
@@ -58,6 +63,9 @@ impl Outbox {
 impl Messages {
     /// Waits for the next message. Returns `None` when there will be no more.
     pub(super) async fn next(&mut self) -> Option<Numbered> {
+        if let Some(message) = self.ready() {
+            return Some(message);
+        }
         tokio::select! {
             biased;
             message = self.urgent.recv() => message,
@@ -67,7 +75,14 @@ impl Messages {
 
     /// Returns the next message, if one is waiting.
     pub(super) fn ready(&mut self) -> Option<Numbered> {
-        self.urgent.try_recv().or_else(|_| self.replication.try_recv()).ok()
+        if self.urgent_in_a_row < URGENT_IN_A_ROW_MAX
+            && let Ok(message) = self.urgent.try_recv()
+        {
+            self.urgent_in_a_row += 1;
+            return Some(message);
+        }
+        self.urgent_in_a_row = 0;
+        self.replication.try_recv().or_else(|_| self.urgent.try_recv()).ok()
     }
 }
 
@@ -112,5 +127,18 @@ mod tests {
         let rest: Vec<u64> = std::iter::from_fn(|| messages.ready()).map(|it| it.counter).collect();
         assert_eq!((rest[0], &rest[1..4]), (2001, &[1, 2, 3][..]));
         assert_eq!(rest.len(), 1 + QUEUE_MAX, "the last one found no room");
+    }
+
+    #[tokio::test]
+    async fn the_log_gets_its_turn_among_endless_urgent_messages() {
+        let (outbox, mut messages) = outbox(QUEUE_MAX);
+        outbox.put(numbered(1, append(9)), Index(8));
+        outbox.put(numbered(2, append(10)), Index(8));
+        let mut sent = Vec::new();
+        for counter in 100..100 + 3 * URGENT_IN_A_ROW_MAX {
+            outbox.put(numbered(counter, append(8)), Index(8));
+            sent.push(messages.next().await.expect("a message").counter);
+        }
+        assert!(sent.contains(&1) && sent.contains(&2), "{sent:?}");
     }
 }
