@@ -1,6 +1,6 @@
 //! Which frames are accepted, and why all others are refused.
 
-use mini_raft_protocol::{Body, EntryId, Message, NodeId, Term};
+use mini_raft_protocol::{Body, EntryId, Message, NodeId, Term, VoteReply};
 use proptest::prelude::*;
 
 use super::codec::tests::messages;
@@ -82,6 +82,27 @@ fn a_frame_for_an_earlier_run_of_its_receiver_is_refused() {
     meet(&signer, &restarted, 2);
     assert_eq!(refusal(&restarted, &recorded), Rejected::Stale);
     restarted.open(&signer.message(&message(0, 1)).frame()).expect("of the new session");
+}
+
+/// `Config::lost_disk` requires this: the vote of a former disk could otherwise elect the receiver's replacement. The
+/// sender, the session and the counter are all acceptable here, so only the receiver's run tells the frames apart.
+#[test]
+fn a_vote_between_two_former_runs_does_not_reach_a_replacement() {
+    let (former_voter, former_candidate) = met();
+    let body = Body::RequestVoteReply(VoteReply { campaign_term: Term(3), vote_granted: true });
+    let vote = Message { body, ..message(0, 1) };
+    let frame = former_voter.message(&vote).frame();
+    let json = former_voter.message_json(&vote);
+    let stream = former_voter.stream();
+
+    let voter = Signer::new(identity(NodeId(0), BootId(11)), NodeId(1));
+    let candidate = Verifier::new(identity(NodeId(1), BootId(21)));
+    assert_eq!(meet(&voter, &candidate, 2).session, 1, "the same number as between the former runs");
+    for (receiver, expected) in [(former_candidate, None), (candidate, Some(Rejected::Stale))] {
+        assert_eq!(receiver.open(&frame).err(), expected);
+        assert_eq!(receiver.verify_json(&json.signature, json.body.as_bytes()).err(), expected);
+        assert_eq!(receiver.verify_stream(&stream).err(), expected);
+    }
 }
 
 #[test]
