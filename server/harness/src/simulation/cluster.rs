@@ -390,7 +390,7 @@ impl SimulatedCluster {
         }
     }
 
-    fn set_processor(&mut self, node: usize, processor: Processor) {
+    pub(super) fn set_processor(&mut self, node: usize, processor: Processor) {
         self.nodes[node].processor = processor;
         if let Some(process) = &self.nodes[node].process {
             process.host.processor.set(processor);

@@ -40,6 +40,10 @@ impl Processor {
     pub(super) const IDLE: Processor = Processor { work_max_ms: 3, interruption: 0.1, piece_max_ms: 0 };
     /// Here, a snapshot takes as long as a large one would, so elections and faults happen meanwhile.
     pub(super) const BUSY: Processor = Processor { work_max_ms: 300, interruption: 0.9, piece_max_ms: 0 };
+    /// Work that begins on another thread outlasts the run.
+    #[cfg(test)]
+    pub(super) const HUNG: Processor =
+        Processor { work_max_ms: super::fault::FOR_EVER_MS, ..Processor::IDLE };
 
     /// A processor that takes up to this time to apply an entry, so the store falls behind the log.
     pub(super) fn overloaded(entry_max_ms: u64) -> Processor {

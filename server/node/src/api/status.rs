@@ -163,6 +163,9 @@ fn readiness_summary(app: &App, status: ActorStatus) -> String {
         None if status.apply_stalled => {
             "not ready: this node knows of committed entries, but applies none\n".to_owned()
         }
+        None if status.snapshot_stalled => {
+            "not ready: the snapshot takes too long, and the log has no more room\n".to_owned()
+        }
         None => "not ready\n".to_owned(),
     }
 }
@@ -182,6 +185,7 @@ fn readiness_checklist(app: &App, status: ActorStatus) -> String {
     }
     text += &check_line(!status.disk_full, "there is room on the disk");
     text += &check_line(!status.apply_stalled, "the node applies what the leader commits");
+    text += &check_line(!status.snapshot_stalled, "no snapshot holds up the log");
     text += &check_line(
         status.contradiction.is_none(),
         &format!("no leader has contradicted committed entries{why}"),

@@ -87,6 +87,9 @@ pub struct NodeStatus {
     /// Whether it leads, and an entry has waited five election timeouts for its commit.
     #[serde(default)]
     pub commit_stalled: bool,
+    /// Whether its log has had no room in memory for five election timeouts, because its snapshot is still being written.
+    #[serde(default)]
+    pub snapshot_stalled: bool,
     /// Says that its store is nearly full, or that its quota refuses writes. `None` otherwise.
     #[serde(default)]
     pub quota_warning: Option<String>,

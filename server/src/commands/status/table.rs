@@ -61,8 +61,10 @@ fn fitting_columns(rows: &[[String; 10]], width: usize) -> Vec<usize> {
 fn headline(view: &ClusterView, target: &ClusterTarget, style: Style) -> String {
     let health = view.health();
     let named = match health {
-        // A leader with a full disk still answers reads.
-        ClusterHealth::Down if view.leader().is_some_and(|leader| leader.disk_full) => {
+        // A leader with a full disk or a stalled snapshot still answers reads.
+        ClusterHealth::Down
+            if view.leader().is_some_and(|leader| leader.disk_full || leader.snapshot_stalled) =>
+        {
             style.bad("down for writes")
         }
         ClusterHealth::Healthy => style.good(health.name()),
@@ -380,6 +382,14 @@ mod tests {
             text.contains("the disk of node-0 is full") && text.contains(": down for writes, "),
             "{text}"
         );
+    }
+
+    #[test]
+    fn a_stalled_snapshot_is_named() {
+        let mut stalled = node(0, r#","snapshot_stalled":true"#);
+        stalled.status.as_mut().expect("a status").ready = false;
+        let text = text(vec![stalled], 500);
+        assert!(text.contains("the snapshot of node-0") && text.contains(": down for writes, "), "{text}");
     }
 
     /// No leader would send it anything.

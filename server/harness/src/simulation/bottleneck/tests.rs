@@ -1,5 +1,6 @@
 //! Clusters with slow links or disks. All times are simulated, so each test always plays the same run.
 
+mod hung_snapshots;
 mod links;
 
 use std::sync::Arc;

@@ -147,6 +147,10 @@ impl ClusterView {
             Some(format!("{id}: {what}"))
         } else if status.disk_full {
             Some(format!("the disk of {id} is full: the node stores no new entries until there is room"))
+        } else if status.snapshot_stalled {
+            Some(format!(
+                "the snapshot of {id} takes too long, and its log has no more room in memory: check its disk"
+            ))
         } else if let Some(loading) = &status.loading {
             Some(format!("{id} is {}", loading.in_words()))
         } else if status.stopping {

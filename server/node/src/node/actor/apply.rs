@@ -185,8 +185,7 @@ impl Actor {
         platform::spawn_blocking(move || drop(before));
         self.committed.restoring = None;
         self.committed.applied = index;
-        self.snapshot_due.begun(self.store.size());
-        self.snapshot_due.taken(bytes);
+        self.snapshot_due.installed(self.store.size(), bytes);
         self.changes.reset_at(self.store.applied_index() + 1);
         self.changes.tell();
     }

@@ -35,8 +35,12 @@ impl Actor {
         }
     }
 
-    /// Whether to drop this message, as a network may, because it would add to what waits for the disk.
+    /// Whether to drop this message, as a network may, because it asks for more than the disk can do now.
     pub(super) fn is_too_much_for_disk(&self, message: &Message) -> bool {
+        // As a leader, this node would refuse all writes. If all snapshots hang, leadership would go round for ever.
+        if matches!(message.body, Body::TimeoutNow) && self.is_snapshot_stalled() {
+            return true;
+        }
         if self.node.role() == RoleName::Leader || !self.is_disk_busy() {
             return false;
         }
@@ -47,7 +51,7 @@ impl Actor {
         matches!(message.body, Body::InstallSnapshot(_) | Body::TimeoutNow)
     }
 
-    fn is_disk_busy(&self) -> bool {
+    pub(super) fn is_disk_busy(&self) -> bool {
         self.node.waits_for_disk() || self.disk.gauge().is_full()
     }
 }

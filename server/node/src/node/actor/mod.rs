@@ -106,6 +106,8 @@ pub(super) struct Actor {
     lease_guard: LeaseGuard,
     /// When this leader last asked its silent followers for an answer (`follower_probes.rs`).
     asked_at: Micros,
+    /// The follower that this leader has last asked to take over; `None` unless its disk is in trouble.
+    asked_to_take_over: Option<NodeId>,
     draft_lock: DraftLock,
     snapshot_due: SnapshotDue,
     out: Output,
@@ -170,6 +172,7 @@ impl Actor {
             self.flush_batches();
             self.check_timers();
             self.update_entry_times();
+            self.snapshot_due.note_if_overdue(self.now(), self.quota.bytes);
             self.transfer_if_stopping();
             self.transfer_if_disk_stalls();
             self.ask_silent_followers();

@@ -10,6 +10,7 @@
 //!
 //! A leader waits longer while a follower needs the log.
 
+use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Entry, NodeId, Payload};
 
 use crate::limits::Limits;
@@ -37,6 +38,8 @@ pub(super) struct SnapshotDue {
     log: LogSize,
     /// The memory of the log that the snapshot under way replaces, in bytes; `None` if none is under way.
     replaced: Option<u64>,
+    /// Since when the snapshot under way is [overdue](Self::is_overdue); `None` if it is not.
+    overdue_since: Option<Micros>,
     /// Size of the last snapshot, in bytes.
     snapshot_bytes: u64,
     /// The size of the store in the last snapshot that was begun, and in the one before it, which stays on disk.
@@ -66,6 +69,7 @@ impl SnapshotDue {
             turn: u64::from(node.0 % TURNS),
             log: LogSize::default(),
             replaced: None,
+            overdue_since: None,
             snapshot_bytes,
             store_sizes: [store_size, 0],
             put_off_to: None,
@@ -85,7 +89,7 @@ impl SnapshotDue {
         self.log.memory_bytes += bytes + ENTRY_BYTES;
     }
 
-    /// Starts to count from zero: a snapshot of everything applied was begun, or has come from the leader.
+    /// Starts to count from zero: a snapshot of everything applied was begun.
     pub(super) fn begun(&mut self, store_size: u64) {
         self.replaced = Some(std::mem::take(&mut self.log).memory_bytes);
         self.store_sizes = [store_size, self.store_sizes[0]];
@@ -95,12 +99,24 @@ impl SnapshotDue {
     pub(super) fn taken(&mut self, bytes: u64) {
         self.snapshot_bytes = bytes;
         self.replaced = None;
+        self.overdue_since = None;
         self.put_off_to = None;
+    }
+
+    /// Starts to count from zero after a snapshot from the leader. This node's own one may still be under way.
+    pub(super) fn installed(&mut self, store_size: u64, bytes: u64) {
+        let is_under_way = self.replaced.is_some();
+        self.begun(store_size);
+        self.taken(bytes);
+        if is_under_way {
+            self.replaced = Some(0);
+        }
     }
 
     /// Postpones the next attempt after a failed snapshot. `entries` were applied since the last successful one.
     pub(super) fn postpone(&mut self, entries: u64) {
         self.replaced = None;
+        self.overdue_since = None;
         let a_while = self.entries_max().map_or(RETRY_ENTRIES, |entries_max| entries_max / 16 + 1);
         self.put_off_to = Some(entries.saturating_add(a_while));
     }
@@ -164,6 +180,17 @@ impl SnapshotDue {
     pub(super) fn is_overdue(&self, quota: u64) -> bool {
         let log_max = (quota.max(self.snapshot_bytes) / 2 * 3).max(2 * self.limits.log_bytes);
         self.replaced.is_some_and(|replaced| replaced + self.log.memory_bytes >= log_max)
+    }
+
+    /// Notes the time at which the snapshot under way becomes overdue.
+    pub(super) fn note_if_overdue(&mut self, now: Micros, quota: u64) {
+        if self.is_overdue(quota) {
+            self.overdue_since.get_or_insert(now);
+        }
+    }
+
+    pub(super) fn overdue_since(&self) -> Option<Micros> {
+        self.overdue_since
     }
 
     /// `--snapshot-every`, and up to 50 % more.
@@ -251,6 +278,34 @@ mod tests {
         assert!(due.is_overdue(100 * MIB) && !due.is_overdue(200 * MIB));
         due.taken(100 * MIB);
         assert!(!due.is_overdue(100 * MIB));
+    }
+
+    #[test]
+    fn a_snapshot_is_overdue_from_when_the_log_is_full_until_it_ends() {
+        for end in [SnapshotDue::taken, SnapshotDue::postpone] {
+            let mut due = node_0(None, 0);
+            due.begun(0);
+            due.note_if_overdue(Micros(1), MIB);
+            due.count(200 * MIB);
+            due.note_if_overdue(Micros(2), MIB);
+            due.note_if_overdue(Micros(3), MIB);
+            assert_eq!(due.overdue_since(), Some(Micros(2)));
+            end(&mut due, 1);
+            assert_eq!(due.overdue_since(), None);
+        }
+    }
+
+    #[test]
+    fn a_snapshot_from_the_leader_does_not_hide_that_the_own_one_hangs() {
+        let mut due = node_0(None, 0);
+        due.installed(0, 1);
+        due.count(200 * MIB);
+        assert!(!due.is_overdue(MIB), "none is under way");
+        due.begun(0);
+        due.installed(0, 1);
+        assert!(!due.is_overdue(MIB), "the log is empty");
+        due.count(200 * MIB);
+        assert!(due.is_overdue(MIB));
     }
 
     #[test]

@@ -5,6 +5,7 @@
 //! the log up to its last entry. From then on the store reads its values from that snapshot.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use mini_raft_protocol::{EntryId, Index, Input, Snapshot};
 
@@ -98,6 +99,13 @@ impl Actor {
         for (_, responder) in self.waiting.snapshots.extract_if(.., |(wanted, _)| *wanted <= covered.index) {
             responder.tell(Ok(covered));
         }
+    }
+
+    /// Whether the log has waited for the snapshot under way for several election timeouts, with no room for writes. A
+    /// shorter wait is normal when clients write faster than the disk.
+    pub(super) fn is_snapshot_stalled(&self) -> bool {
+        let Some(since) = self.snapshot_due.overdue_since() else { return false };
+        Duration::from_micros((self.now() - since).0) > self.stall_timeout
     }
 
     fn no_snapshot(&mut self, why: Rejection) {

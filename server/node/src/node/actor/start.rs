@@ -75,6 +75,7 @@ impl Actor {
             first_leader: None,
             lease_guard: LeaseGuard::default(),
             asked_at: Micros::ZERO,
+            asked_to_take_over: None,
             waiting: UnansweredRequests::default(),
             gathered: PendingBatch::default(),
             stopping: None,

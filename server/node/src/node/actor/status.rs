@@ -49,12 +49,14 @@ pub struct ActorStatus {
     pub apply_stalled: bool,
     /// Whether it leads, and an entry has waited five election timeouts for its commit.
     pub commit_stalled: bool,
+    /// Whether its log has had no room in memory for five election timeouts, because its snapshot is still being written.
+    pub snapshot_stalled: bool,
     /// Says that its store is nearly full, or that its quota refuses writes. `None` otherwise.
     pub quota_warning: Option<String>,
     /// Whether the process is about to end.
     pub stopping: bool,
     /// Whether the node can serve clients: it knows a leader, has applied what was committed when it started, counts in
-    /// the cluster, has room on its disk, goes on applying entries, and is not about to end.
+    /// the cluster, has room on its disk and in its log, goes on applying entries, and is not about to end.
     pub ready: bool,
     /// Progress with the log that the node started with; `None` when that is done.
     pub loading: Option<Loading>,
@@ -131,6 +133,7 @@ impl ActorStatus {
             disk_full: false,
             apply_stalled: false,
             commit_stalled: false,
+            snapshot_stalled: false,
             quota_warning: None,
             stopping: false,
             ready: false,
@@ -158,6 +161,7 @@ impl Actor {
         let forgetful = node.forgets().is_some();
         let caught_up = self.committed.has_caught_up();
         let apply_stalled = self.is_apply_stalled();
+        let snapshot_stalled = self.is_snapshot_stalled();
         let commit_wait = Duration::from_micros(self.entry_times.commit_wait(self.now()).0);
         let (messages, messages_lost) = self.peers.messages_and_lost();
         ActorStatus {
@@ -182,6 +186,7 @@ impl Actor {
             disk_full,
             apply_stalled,
             commit_stalled: commit_wait > self.stall_timeout,
+            snapshot_stalled,
             quota_warning: self.quota.warning(self.store.size()),
             stopping: self.stopping.is_some(),
             ready: self.leader().is_some()
@@ -190,6 +195,7 @@ impl Actor {
                 && !forgetful
                 && !disk_full
                 && !apply_stalled
+                && !snapshot_stalled
                 && self.stopping.is_none(),
             loading: self.loading(),
             caught_up,

@@ -120,30 +120,48 @@ impl Actor {
         }
     }
 
-    /// Hands leadership over if this leader's disk is full or lags, and the followers do better without it.
+    /// Hands leadership over if this leader's disk is full, lags or holds up a snapshot, and the followers can elect another.
     pub(super) fn transfer_if_disk_stalls(&mut self) {
-        if self.node.role() != RoleName::Leader || self.node.transferring_to().is_some() {
+        if self.node.transferring_to().is_some() {
             return;
         }
-        let Some(why) = self.disk_trouble() else { return };
-        // An election must not need this node's vote, which would wait for the same disk.
-        let answering =
-            self.possible_successors().filter(|(_, progress)| self.is_answering(progress)).count();
-        if answering < self.node.configuration().quorum() {
+        let Some(why) = self.disk_trouble() else {
+            self.asked_to_take_over = None;
+            return;
+        };
+        let answering: Vec<NodeId> = self
+            .possible_successors()
+            .filter(|(_, progress)| self.is_answering(progress))
+            .map(|(id, _)| id)
+            .collect();
+        // This node's vote would wait for the same disk, unless only its snapshot hangs.
+        let can_vote = self.is_snapshot_stalled() && !self.is_disk_busy();
+        if answering.len() + usize::from(can_vote) < self.node.configuration().quorum() {
             return;
         }
-        if let Some(to) = self.successor() {
+        // A follower with the same trouble does not take over, so each gets its turn.
+        self.asked_to_take_over = match self.asked_to_take_over {
+            Some(last) => answering.iter().find(|id| **id > last).or(answering.first()).copied(),
+            None => self.successor(),
+        };
+        if let Some(to) = self.asked_to_take_over {
             tracing::warn!(%to, "{why}: leadership is handed over to {to}");
             self.step(Input::TransferLeadership(to));
         }
     }
 
-    /// Says why this leader's disk is worse than those of its followers; `None` if it is not.
+    /// Says why this node's disk makes it a bad leader; `None` if it does not, or if this node does not lead.
     fn disk_trouble(&self) -> Option<&'static str> {
+        if self.node.role() != RoleName::Leader {
+            return None;
+        }
         // A leader with a full disk appends nothing more. So all entries get committed, unless other disks are full too.
         if self.disk.gauge().is_full() {
             let is_all_committed = self.node.commit_index() == self.node.log().last().index;
             return is_all_committed.then_some("the disk is full");
+        }
+        if self.is_snapshot_stalled() {
+            return Some("the snapshot takes too long, and the log has no more room");
         }
         let tolerated = DISK_WAIT_TOLERATED.max(Micros(self.node.config().election_timeout_min.0 / 2));
         self.entry_times
