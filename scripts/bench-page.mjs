@@ -2,8 +2,8 @@
 //
 //   scripts/with-tools.sh node scripts/bench-page.mjs [PART …]
 //
-// The parts are arrival, answer, busy, phone, rate, frames, jump, start, memory and weight (default: all). `arrival` also
-// starts a node with target/debug/mini-raft, which must have been built after the page.
+// The parts are arrival, answer, busy, phone, rate, frames, jump, drag, start, memory and weight (default: all). `arrival`
+// also starts a node with target/debug/mini-raft, which must have been built after the page.
 //
 // With BESIDE=FOLDER, the script also measures the page in that folder, for example an older version, and prints the
 // ratio of the results. The two pages take turns, so the ratio is meaningful on a busy machine too. BESIDE_PROGRAM names
@@ -41,6 +41,10 @@ const FRAMES_MS = 4_000;
 /** The number of turns with jumps, and of the jumps in each. */
 const JUMP_TURNS = 15;
 const JUMPS = 20;
+/** The number of turns with drags, the moves of the pointer in each drag, and the simulated seconds on the timeline. */
+const DRAG_TURNS = 5;
+const DRAG_MOVES = 20;
+const DRAG_SECONDS = 300;
 const RATE_TURNS = 9;
 const LOADS = 7;
 const SLOW_LOADS = 3;
@@ -52,6 +56,8 @@ const LAPTOP = { width: 1366, height: 650 };
 /** A small phone, and how many times slower its processor is. */
 const PHONE = { viewport: { width: 360, height: 640 }, isMobile: true, hasTouch: true };
 const PHONE_SLOWDOWN = 4;
+/** The time between two frames of headless Chromium, if it drops none. */
+const FRAME_MS = 1_000 / 60;
 
 /** A scenario with the load of the default one, but without snapshots, so that logs are not compacted. */
 const UNCOMPACTED = {
@@ -64,7 +70,7 @@ const UNCOMPACTED = {
   until_ms: 3_600_000,
 };
 
-const PARTS = { arrival, answer, busy, phone, rate, frames, jump, start, memory, weight };
+const PARTS = { arrival, answer, busy, phone, rate, frames, jump, drag, start, memory, weight };
 const wanted = process.argv.slice(2);
 const folders = [DIST, process.env.BESIDE].filter(Boolean).map((folder) => join(resolve(folder), "/"));
 const target = process.env.CARGO_TARGET_DIR ?? fileURLToPath(new URL("../target", import.meta.url));
@@ -224,12 +230,14 @@ async function withCluster(program, use) {
 
 /** Measures the part of the time in which the main thread works, while a first visitor watches. */
 async function* busy() {
-  const parts = [];
+  const turns = [];
   for (let time = 0; time < BUSY_TURNS; time += 1) {
     yield;
-    parts.push((await watchPlay({ viewport: LAPTOP }, 1)).busy);
+    turns.push(await watchPlay({ viewport: LAPTOP }, 1));
   }
-  note("main thread busy while the first scenario plays", median(parts), percent);
+  note("main thread busy while the first scenario plays", median(turns.map(({ busy }) => busy)), percent);
+  note("  its processor time in ten seconds", median(turns.map(({ processorMs }) => processorMs)), milliseconds);
+  note("  layouts in ten seconds", median(turns.map(({ layouts }) => layouts)), whole);
 }
 
 /** Measures how smoothly Play runs on a slow phone. */
@@ -241,29 +249,45 @@ async function* phone() {
   }
   const gaps = turns.flatMap(({ gaps }) => gaps);
   note("frames a second in Play on a slow phone", 1_000 / mean(gaps), whole, "58");
+  const dropped = gaps.reduce((sum, gap) => sum + Math.round(gap / FRAME_MS) - 1, 0);
+  note("  dropped frames in ten seconds", dropped / BUSY_TURNS, whole);
   note("  from frame to frame: 99 of 100 at most", quantile(gaps, 0.99), milliseconds, "34 ms");
   note("  main thread busy", median(turns.map(({ busy }) => busy)), percent, "50 %");
 }
 
-/** Watches Play from its first leader on. Returns the times between frames, and the busy part of the main thread's time. */
+/** Watches Play from its first leader on. Returns the times between frames, and the main thread's work. */
 async function watchPlay(device, slowdown) {
   const page = await browser.newPage(device);
   await page.goto(sites[turn].url);
   await leader(page);
   const session = await page.context().newCDPSession(page);
   await session.send("Emulation.setCPUThrottlingRate", { rate: slowdown });
-  await session.send("Performance.enable");
-  const metrics = async () =>
-    Object.fromEntries((await session.send("Performance.getMetrics")).metrics.map(({ name, value }) => [name, value]));
-  const before = await metrics();
+  const workSoFar = await watchWork(page);
   const gaps = await page.evaluate(async (ms) => {
     const times = [await new Promise(requestAnimationFrame)];
     while (times.at(-1) < times[0] + ms) times.push(await new Promise(requestAnimationFrame));
     return times.slice(1).map((time, index) => time - times[index]);
   }, BUSY_MS);
-  const after = await metrics();
+  const work = await workSoFar();
   await page.close();
-  return { gaps, busy: (after.TaskDuration - before.TaskDuration) / (after.Timestamp - before.Timestamp) };
+  return { gaps, ...work };
+}
+
+/**
+ * Returns a function that tells what the main thread has done from now on: the `busy` part of its time, its `layouts`,
+ * and its `processorMs`. Processor time leaves out the time in which the thread waits for other programs.
+ */
+async function watchWork(page) {
+  const session = await page.context().newCDPSession(page);
+  await session.send("Performance.enable");
+  const metrics = async () =>
+    Object.fromEntries((await session.send("Performance.getMetrics")).metrics.map(({ name, value }) => [name, value]));
+  const before = await metrics();
+  return async () => {
+    const after = await metrics();
+    const growth = (name) => after[name] - before[name];
+    return { busy: growth("TaskDuration") / growth("Timestamp"), layouts: growth("LayoutCount"), processorMs: 1_000 * growth("ThreadTime") };
+  };
 }
 
 /** Measures how many simulated seconds pass per second, for logs of different lengths. The page records the history. */
@@ -341,6 +365,39 @@ async function* jump() {
   await rest(page);
   noteSpans("a jump in an hour of history", spans, "16.7 ms");
   await page.context().close();
+}
+
+/** Measures dragging the laboratory's timeline. A slow hand leaves frames without a move, which the page may fill with work. */
+async function* drag() {
+  const page = await pausedPage();
+  await goOn(page, DRAG_SECONDS / SECONDS_OF_A_PRESS);
+  const fast = [];
+  const slow = [];
+  for (let time = 0; time < DRAG_TURNS; time += 1) {
+    yield;
+    fast.push(await dragTimeline(page, { from: 0.7, to: 0.3, framesPerMove: 1 }));
+    slow.push(await dragTimeline(page, { from: 0.3, to: 0.7, framesPerMove: 2 }));
+  }
+  note("a frame of dragging the timeline: processor time", median(fast.map(({ moveMs }) => moveMs)), milliseconds, "16.7 ms");
+  note("  a move of a slow hand", median(slow.map(({ moveMs }) => moveMs)), milliseconds);
+  note("  the release", median(fast.map(({ releaseMs }) => releaseMs)), milliseconds);
+  await page.context().close();
+}
+
+/** Drags between two fractions of the timeline's width. Returns the processor time of one move, and of the release. */
+async function dragTimeline(page, { from, to, framesPerMove }) {
+  const { x, y, width, height } = await page.locator(".time-track").boundingBox();
+  const positions = Array.from({ length: DRAG_MOVES }, (_, move) => x + width * (from + ((to - from) * (move + 1)) / DRAG_MOVES));
+  await page.mouse.move(x + width * from, y + height / 2);
+  await page.mouse.down();
+  await rest(page);
+  const workSoFar = await watchWork(page);
+  await page.evaluate((moves) => window.watched.drag(".time-track", moves), { positions, framesPerMove });
+  const moved = await workSoFar();
+  await page.mouse.up();
+  await rest(page);
+  const released = await workSoFar();
+  return { moveMs: moved.processorMs / DRAG_MOVES, releaseMs: released.processorMs - moved.processorMs };
 }
 
 /** Measures the time from opening the page with an empty cache until a node is elected. */

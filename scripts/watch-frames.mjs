@@ -90,5 +90,15 @@ export function watchFrames() {
       }
       return spans;
     },
+
+    /** Moves the pressed mouse along an element. Moves from outside the page would not keep step with its frames. */
+    drag: async (selector, { positions, framesPerMove }) => {
+      const element = document.querySelector(selector);
+      for (const clientX of positions) {
+        element.dispatchEvent(new PointerEvent("pointermove", { clientX, pointerId: 1, buttons: 1, bubbles: true }));
+        for (let count = 0; count < framesPerMove; count += 1) await nextFrame();
+      }
+      await painted();
+    },
   };
 }
