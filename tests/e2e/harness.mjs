@@ -35,6 +35,8 @@
 // | operations in the diagram, one SVG path for each outcome | `data-look`: `read`, `write`, `open`, `rejected`, `unknown`, or `broken` (fits into no order of all operations) |
 // | odds | `data-odds`, `data-count` (futures); in it `data-chart`: `leader`, `commit`, `availability`, `broken`; an element with `data-seed` opens that future |
 // | comparison of two branches | `data-compare`; in it `data-first-difference="node-2:7"` (node, index), and `data-first` on the cells where two logs begin to differ |
+//
+// While a pointer holds the timeline, the entries inside a fold and the diagram's older past wait for its release.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";

@@ -45,6 +45,7 @@ pub fn start(
         worker: None,
         news,
         animation: Animation::avoiding(use_shared().stage_words),
+        is_timeline_dragged: use_shared().is_timeline_dragged,
         last_frame_ms: None,
         run_id: 0,
         event_revision: None,
@@ -149,6 +150,7 @@ struct FrameLoop {
     worker: Option<WebWorker>,
     news: RwSignal<String>,
     animation: Animation,
+    is_timeline_dragged: RwSignal<bool>,
     last_frame_ms: Option<f64>,
     run_id: u64,
     /// The session's revision at the last update of [`Refresh::Event`] views.
@@ -176,7 +178,7 @@ impl FrameLoop {
         let msgs = self.dispatcher.take();
         let has_input = has_navigated || !msgs.is_empty();
         // After a jump in time, the diagram lacks a part of the past. A frame without input has time to fill it in.
-        if msgs.is_empty() && session.player.needs_backfill() {
+        if msgs.is_empty() && self.is_backfill_due(session) {
             session.player.backfill();
         }
         self.navigation.update_session(session, msgs);
@@ -201,6 +203,11 @@ impl FrameLoop {
         // A paused run forgets the time of this frame, so that it does not catch up with the pause when it plays again.
         self.last_frame_ms = session.player.is_playing().then_some(now_ms);
         (self.next_frame(session, is_text_waiting), due)
+    }
+
+    /// During a drag, the next move would wait for the backfill, and then throw it away.
+    fn is_backfill_due(&self, session: &PageSession) -> bool {
+        session.player.needs_backfill() && !self.is_timeline_dragged.get_untracked()
     }
 
     /// A link or a lesson changes only the session, so the connection and the controls must follow it.
@@ -229,7 +236,7 @@ impl FrameLoop {
         let has_work_left = session.player.has_expiring()
             || is_text_waiting
             || self.speaker.is_waiting()
-            || session.player.needs_backfill();
+            || self.is_backfill_due(session);
         if has_work_left { NextFrame::Soon } else { NextFrame::Idle }
     }
 

@@ -29,6 +29,8 @@ pub struct SharedViews {
     pub scene: Signal<Scene>,
     /// Whether a finger on the stage draws the line of a partition.
     pub is_drawing: RwSignal<bool>,
+    /// Whether a pointer holds the timeline. Work that can wait is left for its release.
+    pub is_timeline_dragged: RwSignal<bool>,
     /// The areas of the stage that have words, for the animation.
     pub stage_words: StoredValue<Vec<Rectangle>>,
     pub names: Memo<Names>,
@@ -111,6 +113,7 @@ impl SharedViews {
         SharedViews {
             scene: deduplicated(move || scene.get()),
             is_drawing: RwSignal::new(false),
+            is_timeline_dragged: RwSignal::new(false),
             scenario: run.view_of(steps_key, scenario_view),
             stage: run.view(Refresh::Event, PageSession::stage),
             stage_words: StoredValue::default(),

@@ -1,7 +1,7 @@
 //! The recent entries inside a fold. They are invisible, but scripts read and click them.
 //!
 //! A jump in time changes up to forty of them in each log. So one effect updates plain elements here: with a component
-//! for each entry, a jump takes far longer.
+//! for each entry, a jump takes far longer. While a pointer drags the timeline, they wait for its release.
 
 use std::ops::RangeInclusive;
 
@@ -11,6 +11,7 @@ use mini_raft_presenter::graphics::entry::Attribute;
 use mini_raft_presenter::panels::logs::cell::LogCellView;
 use web_sys::{Element, Text};
 
+use crate::state::use_shared;
 use crate::ui::update_attributes;
 
 #[component]
@@ -21,8 +22,12 @@ pub(super) fn Slices(
     has_older: Memo<bool>,
 ) -> impl IntoView {
     let container = NodeRef::<html::Span>::new();
+    let is_timeline_dragged = use_shared().is_timeline_dragged;
     Effect::new(move |slices: Option<Vec<Slice>>| {
         let mut slices = slices.unwrap_or_default();
+        if is_timeline_dragged.get() {
+            return slices;
+        }
         let Some(container) = container.get() else { return slices };
         let indexes = indexes.get();
         let cells = cells.read();

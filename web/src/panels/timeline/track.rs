@@ -27,7 +27,7 @@ const CAUSES_Y: f64 = 14.5;
 pub(super) fn Track(state: TimelineState) -> impl IntoView {
     let TimelineState { view, now_us, width, .. } = state;
     let shared = use_shared();
-    let is_dragged = RwSignal::new(false);
+    let is_dragged = shared.is_timeline_dragged;
     let press = move |event: PointerEvent| {
         if !is_main_button(&event) {
             return;
@@ -42,6 +42,15 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             state.seek(state.moment_at(&event));
         }
     };
+    let release = move || {
+        if is_dragged.get_untracked() {
+            is_dragged.set(false);
+            // The frame loop has left work for this moment.
+            state.dispatcher.wake();
+        }
+    };
+    // A key or a link can remove the strip from under the pointer, which then reports no release.
+    on_cleanup(release);
     let on_wheel = move |event: WheelEvent| {
         let turn = wheel_turn(&event);
         match turn.pan {
@@ -69,8 +78,9 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             use:watch_size=move |new_width, _| width.set(new_width)
             on:pointerdown=press
             on:pointermove=drag
-            on:pointerup=move |_| is_dragged.set(false)
-            on:pointercancel=move |_| is_dragged.set(false)
+            on:pointerup=move |_| release()
+            on:pointercancel=move |_| release()
+            on:lostpointercapture=move |_| release()
             on:wheel=on_wheel
             on:keydown=move |event| state.press_key(&event)
         >
