@@ -8,6 +8,9 @@ use super::effect;
 ///
 /// A memo is not enough where it has hundreds of readers: whenever a source changes, Leptos wakes each reader to ask the
 /// memo whether its value has changed, too.
+///
+/// The signal follows one step later than its sources, but before the browser paints. A reader that combines it with a
+/// value of another step may briefly get an old and a new one, and must not panic then.
 pub fn deduplicated<T>(of: impl Fn() -> T + 'static) -> Signal<T>
 where
     T: PartialEq + Send + Sync + 'static,

@@ -50,17 +50,16 @@ impl RunHandle {
     /// Like [`RunHandle::view`], for expensive functions: computes the value again only when `key` changes.
     pub fn view_of<K, T>(
         self,
-        key: impl Fn(&PageSession) -> K + Send + Sync + 'static,
+        key: fn(&PageSession) -> K,
         of: impl Fn(&PageSession) -> T + Send + Sync + 'static,
     ) -> Memo<T>
     where
         K: PartialEq + Send + Sync + 'static,
         T: PartialEq + Send + Sync + 'static,
     {
-        let key = self.view(Refresh::Event, key);
+        let key = self.follow(key);
         Memo::new(move |_| {
-            // The memo must be read: `track` alone does not compute it, so its changes would go unnoticed.
-            key.with(|_| ());
+            key.track();
             self.language.track();
             self.session.with_value(&of)
         })
@@ -72,6 +71,15 @@ impl RunHandle {
     where
         T: Clone + PartialEq + Send + Sync + 'static,
     {
+        let value = self.follow(of);
+        Memo::new(move |_| value.get())
+    }
+
+    /// Computes a value after each event, even if nobody reads it, and sets the returned signal if it has changed.
+    fn follow<T>(self, of: fn(&PageSession) -> T) -> RwSignal<T>
+    where
+        T: PartialEq + Send + Sync + 'static,
+    {
         let value = RwSignal::new(self.session.with_value(of));
         // It is immediate, so that no reader sees this value lag behind another view.
         ImmediateEffect::new_scoped(move || {
@@ -81,7 +89,7 @@ impl RunHandle {
                 value.set(now);
             }
         });
-        Memo::new(move |_| value.get())
+        value
     }
 
     /// Changes the session. Views are updated only by [`RunHandle::refresh`].

@@ -1,12 +1,16 @@
 //! The one picture of a log entry.
 
+use std::sync::Arc;
+
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_presenter::graphics::entry::{Attribute, EntryView, Mark, key_and_value};
 use mini_raft_presenter::{t, tr};
-use web_sys::Element;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, Node};
 
 use super::{Term, around};
+use crate::state::effect;
 
 /// The number of attributes that an entry has from the start: `translate` and `class`.
 const FIXED_ATTRIBUTES: u32 = 2;
@@ -19,30 +23,32 @@ pub fn Entry(
     view: Signal<EntryView>,
 ) -> impl IntoView {
     let element = NodeRef::<html::Span>::new();
-    // One effect sets all attributes that have changed. A jump in time changes every entry, and an effect for each
-    // attribute would take most of the time of the jump.
-    Effect::new(move |before: Option<Vec<Attribute>>| {
-        let Some(element) = element.get() else { return Vec::new() };
-        let before = before.unwrap_or_default();
-        let mut attributes = view.read().attributes();
-        attributes.extend(tags(&view.read()));
+    // One effect sets all that has changed. A jump in time changes every entry, and an effect for each attribute and
+    // each text would take most of the time of the jump.
+    let mut shown_attributes = Vec::new();
+    let mut shown_words = None;
+    effect(move || {
+        let Some(element) = element.get() else { return };
+        let view = view.read();
+        let mut attributes = view.attributes();
+        attributes.extend(tags(&view));
         // In a list without keys, a new entry takes over the element of another one, with its attributes.
-        if before.is_empty() && element.get_attribute_names().length() > FIXED_ATTRIBUTES {
+        if shown_attributes.is_empty() && element.get_attribute_names().length() > FIXED_ATTRIBUTES {
             for (name, _) in attributes.iter().filter(|(_, value)| value.is_none()) {
                 let _ = element.remove_attribute(name);
             }
         }
-        update_attributes(&element, &before, &attributes);
-        attributes
+        update_attributes(&element, &shown_attributes, &attributes);
+        shown_attributes = attributes;
+
+        let words = Words::of(&view);
+        if shown_words.as_ref() != Some(&words) {
+            words.write_to(&element);
+            shown_words = Some(words);
+        }
     });
-    view! {
-        <span translate="no" class="entry" node_ref=element>
-            <small>{move || view.read().term_text()}</small>
-            " "
-            <span>{move || label(&view.read())}</span>
-        </span>
-    }
-    .into_any()
+    view! { <span translate="no" class="entry" node_ref=element><small></small>" "<span></span></span> }
+        .into_any()
 }
 
 /// Sets the attributes that have changed. `before` has the same names in the same order, or is empty for a new element.
@@ -60,15 +66,54 @@ pub fn update_attributes(element: &Element, before: &[Attribute], attributes: &[
     }
 }
 
-fn label(entry: &EntryView) -> AnyView {
-    if !entry.is_split || entry.is_noop {
-        return entry.label.to_string().into_any();
+/// The texts in an entry.
+#[derive(PartialEq)]
+struct Words {
+    term: String,
+    label: Arc<str>,
+    is_split: bool,
+}
+
+impl Words {
+    fn of(entry: &EntryView) -> Words {
+        Words {
+            term: entry.term_text(),
+            label: entry.label.clone(),
+            is_split: entry.is_split && !entry.is_noop,
+        }
     }
-    let (key, value) = key_and_value(&entry.label);
-    // An empty text would become a space, and scripts read the text.
-    let key = (!key.is_empty()).then(|| key.to_owned());
-    let digits = entry.term_text().len().to_string();
-    view! { <span class="entry-key" style=("--term-digits", digits)>{key}</span><span class="entry-value">{value.to_owned()}</span> }.into_any()
+
+    fn write_to(&self, entry: &Element) {
+        let [term_element, label_element] = two_children(entry);
+        set_text(&term_element, &self.term);
+        if !self.is_split {
+            set_text(&label_element, &self.label);
+            return;
+        }
+        if label_element.child_element_count() == 0 {
+            label_element
+                .set_inner_html(r#"<span class="entry-key"></span><span class="entry-value"></span>"#);
+        }
+        let [key_element, value_element] = two_children(&label_element);
+        let (key, value) = key_and_value(&self.label);
+        set_text(&key_element, key);
+        set_text(&value_element, value);
+        // This fails only for a style that is read-only.
+        let _ = HtmlElement::style(&key_element).set_property("--term-digits", &self.term.len().to_string());
+    }
+}
+
+fn two_children(parent: &Element) -> [HtmlElement; 2] {
+    [parent.first_element_child(), parent.last_element_child()]
+        .map(|child| child.expect("an entry and a split label have two parts").unchecked_into())
+}
+
+/// Keeps the element's text node if it has one, because a new node makes the browser compute styles again.
+fn set_text(element: &Element, text: &str) {
+    match element.first_child() {
+        Some(node) if node.node_type() == Node::TEXT_NODE => node.set_node_value(Some(text)),
+        _ => element.set_text_content(Some(text)),
+    }
 }
 
 /// Returns the words that the style sheet may write above an entry, and the same for a narrow one.

@@ -19,7 +19,7 @@ use crate::ui::{CloseButton, EnglishNote, For, explained};
 /// Shows the badge and the list.
 #[component]
 pub fn Checks() -> impl IntoView {
-    view! { <BadgeAndList view=use_run().view(Refresh::Event, checks_view)/> }
+    view! { <BadgeAndList view=use_run().steady_view(checks_view)/> }
 }
 
 /// The badge that says whether all safety properties hold, and the popover with the violations and the properties.

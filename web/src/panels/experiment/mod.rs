@@ -10,8 +10,8 @@ use mini_raft_presenter::t;
 
 use super::course::use_open_lesson;
 use crate::browser;
-use crate::state::preferences::remember_experiments;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
+use crate::state::{deduplicated, preferences::remember_experiments};
 
 /// How long the button ignores presses after one, in milliseconds. That is longer than a double click takes.
 const REST_MS: u32 = 700;
@@ -23,6 +23,7 @@ pub fn Experiment() -> impl IntoView {
     let open = use_open_lesson();
     let dispatcher = use_dispatcher();
     let card = run.view(Refresh::Text, experiment_view);
+    let card = deduplicated(move || card.get());
     let view = Memo::new(move |_| card.get().unwrap_or_default());
     let success = Memo::new(move |_| view.read().success);
     let sentence = Memo::new(move |_| view.read().step.sentence);

@@ -7,7 +7,7 @@ use mini_raft_presenter::msg::{FieldName, Follow, NodeField, SelectionMsg};
 use mini_raft_presenter::panels::inspector::view::{FieldView, InspectorView, PeerRow};
 use mini_raft_presenter::text::glossary;
 
-use crate::state::use_dispatcher;
+use crate::state::{deduplicated, use_dispatcher};
 use crate::ui::{For, Term, explained, node_name, sentence};
 
 /// The fields of the inspector's section with this title.
@@ -18,12 +18,13 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
         let section = view.sections.iter().find(|candidate| candidate.title == section);
         section.map(|section| section.fields.clone()).unwrap_or_default()
     });
+    let jump_count = deduplicated(move || view.read().jump_count);
     let keys = move || field_keys(&fields.read());
     let row = move |(name, repeats): (String, usize)| {
         let wanted_name = name.clone();
         let find =
             move || fields.read().iter().filter(|field| field.name == wanted_name).nth(repeats).cloned();
-        view! { <FieldRow view name field=Signal::derive(move || find().unwrap_or_default())/> }
+        view! { <FieldRow jump_count name field=deduplicated(move || find().unwrap_or_default())/> }
     };
     view! { <dl><For each=keys key=Clone::clone children=row/></dl> }
 }
@@ -44,7 +45,7 @@ fn field_keys(fields: &[FieldView]) -> Vec<(String, usize)> {
 /// The name and the value of a field. If the page can find the event that last changed the field, the name is a button
 /// that leads there.
 #[component]
-fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>) -> impl IntoView {
+fn FieldRow(jump_count: Signal<u64>, name: String, field: Signal<FieldView>) -> impl IntoView {
     let name = match field.read_untracked().last_change_of {
         Some(field) => {
             // A term inside a button could not have the focus, so the button itself explains it.
@@ -58,7 +59,7 @@ fn FieldRow(view: Signal<InspectorView>, name: String, field: Signal<FieldView>)
         None if field.read_untracked().is_key => sentence(name),
         None => explained(name),
     };
-    let watched = watch(view, move || field.read().value.clone());
+    let watched = watch(jump_count, move || field.read().value.clone());
     let is_explained = Memo::new(move |_| field.read().is_explained);
     let value = move || {
         if is_explained.get() { explained(&watched.read().value) } else { sentence(&watched.read().value) }
@@ -101,16 +102,13 @@ impl<T> MarkedValue<T> {
 
 /// Returns a memo of a value that also counts its changes, so that each can be highlighted. A jump in time resets the
 /// count: it would mark almost every field.
-fn watch<T>(
-    view: Signal<InspectorView>,
-    value: impl Fn() -> T + Send + Sync + 'static,
-) -> Memo<MarkedValue<T>>
+fn watch<T>(jump_count: Signal<u64>, value: impl Fn() -> T + Send + Sync + 'static) -> Memo<MarkedValue<T>>
 where
     T: PartialEq + Send + Sync + 'static,
 {
     Memo::new(move |before: Option<&MarkedValue<T>>| {
         let value = value();
-        let jump_count = view.read().jump_count;
+        let jump_count = jump_count.get();
         let changes = match before {
             Some(before) if before.jump_count == jump_count => {
                 before.changes + u64::from(before.value != value)
@@ -126,10 +124,11 @@ where
 #[component]
 pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
     let leader = view.read_untracked().node().unwrap_or_default();
+    let jump_count = deduplicated(move || view.read().jump_count);
     let nodes = move || view.read().peers.iter().map(|peer| peer.node).collect::<Vec<_>>();
     let row = move |node| {
         let find = move || view.read().peers.iter().find(|peer| peer.node == node).cloned();
-        Signal::derive(move || find().unwrap_or_default())
+        deduplicated(move || find().unwrap_or_default())
     };
     view! {
         <table class="peers">
@@ -143,7 +142,7 @@ pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
                 </tr>
             </thead>
             <tbody>
-                <For each=nodes key=|node| *node let:node><Peer view leader node row=row(node)/></For>
+                <For each=nodes key=|node| *node let:node><Peer jump_count leader node row=row(node)/></For>
             </tbody>
         </table>
     }
@@ -152,9 +151,9 @@ pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
 /// The row of the follower `node`: its two indexes, a bar for the part of the leader's log that it holds, and how the
 /// leader sends to it, with the number of messages in flight.
 #[component]
-fn Peer(view: Signal<InspectorView>, leader: u32, node: u32, row: Signal<PeerRow>) -> impl IntoView {
+fn Peer(jump_count: Signal<u64>, leader: u32, node: u32, row: Signal<PeerRow>) -> impl IntoView {
     let index_button = |name, of: fn(&PeerRow) -> u64| {
-        let index = watch(view, move || of(&row.read()));
+        let index = watch(jump_count, move || of(&row.read()));
         view! {
             <FieldButton field=NodeField { node: leader, name } attr:data-changed=move || index.read().mark()>
                 {move || index.read().value}

@@ -16,7 +16,7 @@ use mini_raft_presenter::{i18n, t};
 use self::fields::{Fields, Peers};
 pub use self::message::SelectedMessage;
 use self::message::forecast_box;
-use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
+use crate::state::{Refresh, deduplicated, use_dispatcher, use_inspect, use_run, use_shared};
 use crate::ui::{For, LinkSliders, explained, glossary_tooltip, named, scroll_into_view, sentence};
 
 #[component]
@@ -51,7 +51,7 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
             <Sections view is_raft_state=true/>
             {move || forecast.get().map(forecast_box)}
             <Show when=move || view.read().why.is_some()>
-                <MainQuestion why=Signal::derive(move || view.read().why.clone().unwrap_or_default())/>
+                <MainQuestion why=deduplicated(move || view.read().why.clone().unwrap_or_default())/>
             </Show>
             {move || link.get().map(|(from, to)| view! { <Link view from to/> })}
             {move || first_direction.get().map(|_| view! { <Directions view/> })}
@@ -112,7 +112,7 @@ fn MainQuestion(why: Signal<Why>) -> impl IntoView {
 fn Question(view: Signal<InspectorView>, question: String) -> impl IntoView {
     let asked = question.clone();
     let title = glossary_tooltip(&question);
-    let why = Signal::derive(move || {
+    let why = deduplicated(move || {
         view.read().more.iter().find(|why| why.question == asked).cloned().unwrap_or_default()
     });
     view! {

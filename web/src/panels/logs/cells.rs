@@ -9,7 +9,6 @@ use mini_raft_presenter::panels::logs::columns::Column;
 use mini_raft_presenter::panels::logs::fit::Fit;
 use mini_raft_presenter::panels::logs::focus::middle_of;
 use mini_raft_presenter::panels::logs::fold::fold_view;
-use mini_raft_presenter::panels::logs::view::LogView;
 use web_sys::MouseEvent;
 
 use super::controls::{Controls, clicked_entry};
@@ -20,7 +19,7 @@ use crate::ui::{Entry, For};
 /// What identifies an element of a row.
 #[derive(Clone, Copy, Hash, PartialEq)]
 enum Key {
-    /// An entry, by its index.
+    /// An entry, by its distance from [`key_origin`].
     Entry(u64),
     /// A fold, by its position among the folds of its row. So it keeps its element while it grows.
     Fold(usize),
@@ -28,52 +27,69 @@ enum Key {
 
 #[component]
 pub(super) fn Cells(
-    view: Signal<LogView>,
-    row: Memo<LogRow>,
+    first_recent: Signal<u64>,
+    row: Signal<LogRow>,
     cells: Memo<Vec<LogCellView>>,
-    fit: Memo<Fit>,
+    fit: Signal<Fit>,
     controls: Controls,
 ) -> impl IntoView {
-    let columns = Memo::new(move |_| keyed_columns(&row.read(), &fit.read()));
+    let columns = Memo::new(move |before: Option<&Vec<(Key, Column)>>| {
+        keyed_columns(&row.read(), &fit.read(), before.map_or(&[], Vec::as_slice))
+    });
     let is_folded = Memo::new(move |_| fit.read().is_folded);
-    let first_recent = Memo::new(move |_| view.read().built.0);
-    let keys = move || columns.read().iter().map(|(key, _)| *key).collect::<Vec<_>>();
+    let keys = Memo::new(move |_| columns.read().iter().map(|(key, _)| *key).collect::<Vec<_>>());
+    let column_of = move |key| columns.read().iter().find(|(own, _)| *own == key).map(|(_, column)| *column);
     let element = move |key: Key| match key {
-        Key::Entry(index) => entry(Memo::new(move |_| cell_at(&cells.read(), index)), is_folded),
+        Key::Entry(_) => entry(Memo::new(move |_| cell_at(&cells.read(), column_of(key)?.first)), is_folded),
         Key::Fold(_) => {
-            let column = Memo::new(move |_| {
-                columns
-                    .read()
-                    .iter()
-                    .find(|(own, _)| *own == key)
-                    .map(|(_, column)| *column)
-                    .unwrap_or_default()
-            });
+            let column = Memo::new(move |_| column_of(key).unwrap_or_default());
             view! { <Fold row cells column first_recent controls/> }.into_any()
         }
     };
-    view! { <For each=keys key=|key| *key children=element/> }
+    view! { <For each=move || keys.get() key=|key| *key children=element/> }
 }
 
 /// Returns the columns in which this log has entries.
-fn keyed_columns(row: &LogRow, fit: &Fit) -> Vec<(Key, Column)> {
+fn keyed_columns(row: &LogRow, fit: &Fit, before: &[(Key, Column)]) -> Vec<(Key, Column)> {
+    let mut columns = fit.columns.clone();
+    columns.retain(|column| row.snapshot < column.first && column.last <= row.last);
+    let origin = key_origin(&columns, before).unwrap_or(0);
     let mut keyed = Vec::new();
     let mut folds = 0;
-    for column in fit.columns.iter().filter(|column| row.snapshot < column.first && column.last <= row.last) {
-        let key = if column.is_fold { Key::Fold(folds) } else { Key::Entry(column.first) };
+    for column in columns {
+        let key =
+            if column.is_fold { Key::Fold(folds) } else { Key::Entry(column.first.wrapping_sub(origin)) };
         folds += usize::from(column.is_fold);
-        keyed.push((key, *column));
+        keyed.push((key, column));
     }
     keyed
+}
+
+/// Returns the index from which the keys of entries count.
+///
+/// It stays the same while any entry stays in the picture, so that an entry keeps its element. If a jump in time replaces
+/// entries 7 to 9 by 57 to 59, it grows by 50. The new entries then reuse the elements, which is faster than building them.
+fn key_origin(columns: &[Column], before: &[(Key, Column)]) -> Option<u64> {
+    let indexes: Vec<u64> =
+        columns.iter().filter(|column| !column.is_fold).map(|column| column.first).collect();
+    let mut first_distance = None;
+    for (key, column) in before {
+        let Key::Entry(distance) = *key else { continue };
+        if indexes.contains(&column.first) {
+            return Some(column.first.wrapping_sub(distance));
+        }
+        first_distance.get_or_insert(distance);
+    }
+    Some(indexes.first()?.wrapping_sub(first_distance?))
 }
 
 /// A pile of entries. Each recent one has an invisible slice of it, for scripts.
 #[component]
 fn Fold(
-    row: Memo<LogRow>,
+    row: Signal<LogRow>,
     cells: Memo<Vec<LogCellView>>,
     column: Memo<Column>,
-    first_recent: Memo<u64>,
+    first_recent: Signal<u64>,
     controls: Controls,
 ) -> impl IntoView {
     let shared = use_shared();

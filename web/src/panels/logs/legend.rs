@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::cluster_view::log::LogRow;
 use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::panels::logs::role::is_latest_leader;
 use mini_raft_presenter::panels::logs::view::LogView;
@@ -11,7 +10,7 @@ use mini_raft_presenter::text::labels::committed_word;
 use mini_raft_presenter::{t, tr};
 
 use super::row::equality_sign;
-use crate::state::use_shared;
+use crate::state::{deduplicated, use_shared};
 use crate::ui::{Term, around, known_as, ram};
 
 /// Says in plain words what the marks of an entry mean. An item is visible only while a log has its mark.
@@ -20,52 +19,75 @@ pub(super) fn Legend(view: Signal<LogView>) -> impl IntoView {
     let shared = use_shared();
     let hides_safety = move || !shared.overlays.get().shows(Overlay::Entries);
     let hides_terms = move || !shared.shows(Part::Terms);
-    // Entries that were given only by their terms show no command, like a no-op, but do not mean a new leader.
-    let has_term_only_entries = move || view.read().rows.iter().any(|row| row.reach.only_terms > 0);
+    let used = deduplicated(move || UsedMarks::of(&view.read()));
     // The samples have the colour of the newest entry, because grey is that of a snapshot.
-    let newest_term =
-        move || view.read().rows.iter().filter_map(|row| row.cells.last()).map(|cell| cell.term).max();
-    let hue = move || hue(newest_term().unwrap_or(1));
-    let has_no_conflict = move || !view.read().fit.columns.iter().any(|column| column.differs);
-    let has_no_folds = move || !view.read().fit.columns.iter().any(|column| column.is_fold);
-    let no_row_has = move |has: fn(&LogRow) -> bool| move || !view.read().rows.iter().any(has);
-    let is_all_on_disk = no_row_has(|row| row.reach.durable < row.last);
+    let hue = move || hue(used.read().newest_term.unwrap_or(1));
+    let has_unsynced = move || view.read().rows.iter().any(|row| row.reach.durable < row.last);
     // A selected old leader shows its own marks, which would pass for those of its successor.
     let old_leader = move || {
-        let leader = view.read().leader.filter(|leader| !is_latest_leader(*leader, &shared.stage.read()))?;
+        let leader = used.read().leader.filter(|leader| !is_latest_leader(*leader, &shared.stage.read()))?;
         Some(format!("{}:", shared.names.read().node(leader)))
     };
     view! {
         <ul class="log-legend" aria-label=t!("How an entry is drawn")>
             // Only the first lesson has to say what a log is.
             <li hidden=move || !hides_terms()>{tr!("{log}: the changes, in order", log = t!("Log"))}</li>
-            <li data-unused=no_row_has(|row| row.last > 0)>
+            <li data-unused=move || !used.read().has_entries>
                 <i class="entry" data-hue=hue data-look="committed"></i><span>{move || known_as(committed_word(shared.parts.get()))}</span>
                 <i class="entry" data-hue=hue data-look="open"></i>{t!("legend" => "not yet")}
             </li>
-            <li data-key="no-op" hidden=has_term_only_entries data-unused=no_row_has(|row| row.cells.iter().any(|cell| cell.is_noop))>
+            <li data-key="no-op" hidden=move || used.read().has_term_only_entries data-unused=move || !used.read().has_noop>
                 <i class="crown"></i><Term id="no-op">{t!("a new leader")}</Term>
             </li>
             // Translators: an item of a legend. {term} is "term 2".
-            <li data-key="term" hidden=hides_terms data-unused=no_row_has(|row| !row.cells.is_empty())>{around(t!("t2:{term}"), view! { <Term id="term">{tr!("term {term}", term = 2)}</Term> })}</li>
+            <li data-key="term" hidden=hides_terms data-unused=move || used.read().newest_term.is_none()>{around(t!("t2:{term}"), view! { <Term id="term">{tr!("term {term}", term = 2)}</Term> })}</li>
             // Translators: an item of a legend. A pile of nine entries has the label "×9".
-            <li data-key="fold" hidden=has_no_folds>{t!("×9: 9 entries")}</li>
-            <li data-key="differs" hidden=has_no_conflict>{equality_sign(false)}{t!("the logs differ")}</li>
+            <li data-key="fold" hidden=move || !used.read().has_folds>{t!("×9: 9 entries")}</li>
+            <li data-key="differs" hidden=move || !used.read().has_conflict>{equality_sign(false)}{t!("the logs differ")}</li>
             <li hidden=hides_safety><i class="entry" data-safe="yes"></i>{t!("safe")}<i class="entry" data-safe="no"></i>{t!("could be lost")}</li>
             <li
                 data-key="marks"
                 translate="no"
                 class:highlighted=move || shared.highlights(Part::ReplicationMarks)
                 hidden=move || !shared.shows(Part::ReplicationMarks)
-                data-unused=no_row_has(|row| row.progress.is_some())
+                data-unused=move || !used.read().has_progress
             >
                 {old_leader}
                 <i class="match-mark"></i><Term id="match-index"/><i class="next-mark"></i><Term id="next-index"/>
             </li>
-            <li data-key="unsynced" hidden=move || !shared.are_disks_the_subject.get() && !shared.shows(Part::Laboratory) data-unused=move || !shared.shows(Part::Laboratory) && is_all_on_disk()>
+            <li data-key="unsynced" hidden=move || !shared.are_disks_the_subject.get() && !shared.shows(Part::Laboratory) data-unused=move || !shared.shows(Part::Laboratory) && !has_unsynced()>
                 <i class="entry" data-unsynced="" data-tag=ram()></i><Term id="sync">{t!("not on disk yet")}</Term>
             </li>
         </ul>
+    }
+}
+
+/// What the legend needs to know of the logs. It changes far less often than they do.
+#[derive(PartialEq)]
+struct UsedMarks {
+    leader: Option<u32>,
+    newest_term: Option<u64>,
+    has_entries: bool,
+    has_noop: bool,
+    /// Entries that were given only by their terms show no command, like a no-op, but do not mean a new leader.
+    has_term_only_entries: bool,
+    has_progress: bool,
+    has_folds: bool,
+    has_conflict: bool,
+}
+
+impl UsedMarks {
+    fn of(LogView { leader, rows, fit, .. }: &LogView) -> UsedMarks {
+        UsedMarks {
+            leader: *leader,
+            newest_term: rows.iter().filter_map(|row| row.cells.last()).map(|cell| cell.term).max(),
+            has_entries: rows.iter().any(|row| row.last > 0),
+            has_noop: rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_noop),
+            has_term_only_entries: rows.iter().any(|row| row.reach.only_terms > 0),
+            has_progress: rows.iter().any(|row| row.progress.is_some()),
+            has_folds: fit.columns.iter().any(|column| column.is_fold),
+            has_conflict: fit.columns.iter().any(|column| column.differs),
+        }
     }
 }
 

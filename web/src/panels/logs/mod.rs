@@ -78,7 +78,7 @@ fn Picture(
     let shared = use_shared();
     let controls = Controls::new(view, focus);
     let strip = controls.strip;
-    let fit = Memo::new(move |_| view.read().fit.clone());
+    let fit = deduplicated(move || view.read().fit.clone());
     let resized = move |width: f64, _| width_px.set(width.floor());
     // The ruler is 1em wide, and as high as a row. What the logs hold cannot change that.
     let measure = move |font_px: f64, height_px: f64| {
@@ -95,10 +95,11 @@ fn Picture(
         view.rows.get(node as usize)?.picture_at(index).map(|_| cell_id(node, index))
     };
     let remark = Memo::new(move |_| view.read().remark.clone());
-    let removal = Memo::new(move |_| view.read().removal.clone());
-    let beside = Memo::new(move |_| view.read().beside.clone());
-    let message = Memo::new(move |_| view.read().message);
-    let nodes = move || view.read().rows.iter().map(|row| row.node).collect::<Vec<_>>();
+    let removal = deduplicated(move || view.read().removal.clone());
+    let beside = deduplicated(move || view.read().beside.clone());
+    let message = deduplicated(move || view.read().message);
+    let first_recent = deduplicated(move || view.read().built.0);
+    let nodes = deduplicated(move || view.read().rows.iter().map(|row| row.node).collect::<Vec<_>>());
     let shows = move |part| move || shared.shows(part).to_string();
     view! {
         <div
@@ -106,7 +107,7 @@ fn Picture(
             class:has-slots=has_slots
             class:one-line=move || has_slots() && row_size.get().has_one_line()
             class:has-removal=move || removal.read().is_some()
-            style=("--logs", move || view.read().rows.len().to_string())
+            style=("--logs", move || nodes.read().len().to_string())
             class:folded=move || fit.read().is_folded
             lang=move || shared.shows(Part::Laboratory).then_some("en")
             class:highlighted=move || shared.highlights(Part::Logs)
@@ -140,7 +141,7 @@ fn Picture(
                 <div
                     class="log-grid"
                     role="presentation"
-                    data-many=move || { view.read().rows.len() > FEW_LOGS_MAX }
+                    data-many=move || { nodes.read().len() > FEW_LOGS_MAX }
                     style=("--columns", move || fit.read().widths().len().to_string())
                     style=("--fit", move || format!("{:.1}px", fit.read().font_px))
                     style=("--widths", move || fit.read().widths().join(" "))
@@ -158,7 +159,7 @@ fn Picture(
                         {move || fit.read().slots.iter().map(|slot| view! { <span aria-hidden="true">{slot.heading()}</span> }).collect_view()}
                         {move || side_titles(&beside.read())}
                     </div>
-                    <For each=nodes key=|node| *node let:node><Row view beside fit message node controls/></For>
+                    <For each=move || nodes.get() key=|node| *node let:node><Row view beside fit message first_recent node controls/></For>
                     // Screen readers get a removal from the news, and from the row of each log.
                     <div class="log-removal" aria-hidden="true" hidden=move || !has_slots()>
                         {move || removal.get().map(|line| removal_line(line, &fit.read()))}

@@ -17,26 +17,27 @@ use super::cells::Cells;
 use super::controls::Controls;
 use super::side_column::side_cells;
 use crate::panels::by_hand::places;
-use crate::state::use_shared;
+use crate::state::{deduplicated, use_shared};
 use crate::ui::{Entry, For, node_name, sentence};
 
 /// One row of the grid: a server's name and role, its snapshot and entries, the leader's indexes for it, and its vote.
 #[component]
 pub(super) fn Row(
     view: Signal<LogView>,
-    beside: Memo<Vec<SideColumn>>,
+    beside: Signal<Vec<SideColumn>>,
     node: u32,
-    fit: Memo<Fit>,
-    message: Memo<MessageMarks>,
+    fit: Signal<Fit>,
+    message: Signal<MessageMarks>,
+    first_recent: Signal<u64>,
     controls: Controls,
 ) -> impl IntoView {
     let shared = use_shared();
-    let row = Memo::new(move |_| view.read().rows.get(node as usize).cloned().unwrap_or_default());
-    let note = Memo::new(move |_| view.read().notes.get(node as usize).cloned().unwrap_or_default());
-    let selected = Memo::new(move |_| view.read().selected);
+    let row = deduplicated(move || view.read().rows.get(node as usize).cloned().unwrap_or_default());
+    let note = deduplicated(move || view.read().notes.get(node as usize).cloned().unwrap_or_default());
+    let emphasis = deduplicated(move || Emphasis::of(&view.read(), node));
     let last_safe_index = Memo::new(move |_| shared.what_if.read().safe.get(node as usize).copied());
     let cells = Memo::new(move |_| {
-        let mut cells = cell_views(&row.read(), last_safe_index.get(), selected.get());
+        let mut cells = cell_views(&row.read(), last_safe_index.get(), emphasis.read().selected);
         let note = note.read();
         cells.iter_mut().for_each(|cell| note.mark(cell));
         cells
@@ -67,18 +68,13 @@ pub(super) fn Row(
         Memo::new(
             move |_| if shared.has(Feature::Slots) { fit.read().empty_lines(row.read().last) } else { 0..0 },
         );
-    let replaced = Memo::new(move |_| {
-        let view = view.read();
-        let line = view.removal.as_ref().filter(|line| line.removed_at.contains(&node))?;
-        Some((*line.indexes.start(), row.read().last.min(*line.indexes.end())))
-    });
     // The entries that replace removed ones, that led to the selected event, or that the selected message is about.
     let frames = move || {
         let causes = shared.causes.read();
         let own = causes.entries.iter().filter(|(whose, ..)| *whose == node);
         let mut frames: Vec<AnyView> =
             own.filter_map(|(_, first, last)| frame("logs-lit", *first, *last, &fit.read())).collect();
-        if let Some((first, last)) = replaced.get() {
+        if let Some((first, last)) = emphasis.read().replaced {
             frames.extend(frame("replacing", first, last, &fit.read()));
         }
         let MessageMarks { carried, previous } = message.get();
@@ -95,8 +91,8 @@ pub(super) fn Row(
             class="log-row"
             role="row"
             data-down=move || (!row.read().up).to_string()
-            class:framed=move || view.read().framed.contains(&node)
-            data-recedes=move || view.read().receding.contains(&node)
+            class:framed=move || emphasis.read().is_framed
+            data-recedes=move || emphasis.read().recedes
             // With `:has()` instead, the browser would restyle all entries whenever the page gets a new element.
             class:has-compared=move || !note.read().below.is_empty()
         >
@@ -116,34 +112,82 @@ pub(super) fn Row(
             >
                 {move || (snapshot.get() > 0).then(|| row.read().snapshot_words())}
             </span>
-            <Cells view row cells fit controls/>
+            <Cells first_recent row cells fit controls/>
             <For each=move || empty_lines.get() key=|line| *line let:line>
                 <i class="slot" role="presentation" style:grid-column=line.to_string()></i>
             </For>
             {move || shared.has(Feature::Moves).then(|| places(node, column))}
             <i class="log-earlier" style=("--end", line_after) aria-hidden="true" hidden=move || row.read().last == 0></i>
             {frames}
-            {move || progress.get().map(|progress| marks(node, progress, &fit.read()))}
+            {mark("match", node, move || match_bar(progress.get()?, &fit.read()))}
+            {mark("next", node, move || next_arrow(progress.get()?, &fit.read()))}
             {move || side_cells(&beside.read(), node)}
             {move || spoken(note.get())}
-            {move || below(note.get(), &fit.read())}
+            {move || below(note.get(), fit)}
         </div>
     }
 }
 
-/// A bar runs under the entries up to `match_index`, and an arrow points at the place of `next_index`.
-fn marks(node: u32, LogProgress { next_index, match_index }: LogProgress, fit: &Fit) -> AnyView {
-    let first = fit.columns.first().map_or(next_index, |column| column.first);
-    let bar = (match_index >= first).then(|| mark("match", node, match_index, fit.place(first, match_index)));
-    let arrow =
-        (next_index >= first).then(|| mark("next", node, next_index, fit.place(next_index, next_index)));
-    (bar, arrow).into_any()
+/// What stands out in one row.
+#[derive(PartialEq)]
+struct Emphasis {
+    is_framed: bool,
+    recedes: bool,
+    /// The selected entry, if it is in this row.
+    selected: Option<(u32, u64)>,
+    /// The first and the last entry that replace removed ones.
+    replaced: Option<(u64, u64)>,
 }
 
-fn mark(name: &'static str, node: u32, index: u64, place: MarkPlace) -> impl IntoView {
-    let title =
-        tr!("{field} of {server}: {index}", field = format!("{name}_index"), server = node_name(node)());
-    view! { <i class=format!("{name}-mark") role="presentation" data-mark=name title=title style:grid-column=place.columns style:margin-inline=place.margins></i> }
+impl Emphasis {
+    fn of(view: &LogView, node: u32) -> Emphasis {
+        let last = view.rows.get(node as usize).map_or(0, |row| row.last);
+        let removal = view.removal.as_ref().filter(|line| line.removed_at.contains(&node));
+        Emphasis {
+            is_framed: view.framed.contains(&node),
+            recedes: view.receding.contains(&node),
+            selected: view.selected.filter(|(whose, _)| *whose == node),
+            replaced: removal.map(|line| (*line.indexes.start(), last.min(*line.indexes.end()))),
+        }
+    }
+}
+
+/// A bar runs under the entries up to `match_index`.
+fn match_bar(LogProgress { next_index, match_index }: LogProgress, fit: &Fit) -> Option<(u64, MarkPlace)> {
+    let first = fit.columns.first().map_or(next_index, |column| column.first);
+    (match_index >= first).then(|| (match_index, fit.place(first, match_index)))
+}
+
+/// An arrow points at the place of `next_index`.
+fn next_arrow(LogProgress { next_index, .. }: LogProgress, fit: &Fit) -> Option<(u64, MarkPlace)> {
+    let is_in_picture = fit.columns.first().is_none_or(|column| column.first <= next_index);
+    is_in_picture.then(|| (next_index, fit.place(next_index, next_index)))
+}
+
+/// Draws the bar or the arrow for as long as `locate` returns its index and its place.
+fn mark(
+    name: &'static str,
+    node: u32,
+    locate: impl Fn() -> Option<(u64, MarkPlace)> + Send + Sync + 'static,
+) -> AnyView {
+    let located = Memo::new(move |_| locate());
+    let title = move || {
+        let (index, _) = located.get()?;
+        Some(tr!("{field} of {server}: {index}", field = format!("{name}_index"), server = node_name(node)()))
+    };
+    view! {
+        <Show when=move || located.read().is_some()>
+            <i
+                class=format!("{name}-mark")
+                role="presentation"
+                data-mark=name
+                title=title
+                style:grid-column=move || located.get().map(|(_, place)| place.columns)
+                style:margin-inline=move || located.get().map(|(_, place)| place.margins)
+            ></i>
+        </Show>
+    }
+    .into_any()
 }
 
 fn frame(class: &'static str, first: u64, last: u64, fit: &Fit) -> Option<AnyView> {
@@ -180,13 +224,13 @@ fn spoken(note: LogNote) -> Option<AnyView> {
 }
 
 /// The part of a note that stands below the log. It lies in the gap before the next row, so that no other row moves.
-fn below(LogNote { name, below, .. }: LogNote, fit: &Fit) -> AnyView {
+fn below(LogNote { name, below, .. }: LogNote, fit: Signal<Fit>) -> AnyView {
     (!below.is_empty())
         .then(|| {
             view! {
                 <div class="log-below" aria-hidden="true">
                     <div class="log-name"><small>{sentence(name)}</small></div>
-                    {below.into_iter().map(|other| in_columns(other, fit)).collect_view()}
+                    {below.into_iter().map(|other| in_columns(other, &fit.read())).collect_view()}
                 </div>
             }
         })

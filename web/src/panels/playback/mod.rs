@@ -19,7 +19,7 @@ use web_sys::KeyboardEvent;
 
 use super::by_hand::LetItRun;
 use crate::browser;
-use crate::state::{Refresh, use_dispatcher, use_preferences, use_run, use_shared};
+use crate::state::{Refresh, deduplicated, use_dispatcher, use_preferences, use_run, use_shared};
 use crate::ui::{Glyph, tool_face};
 
 /// The playback controls. Play and Learn have only a few.
@@ -55,7 +55,7 @@ pub fn SpeedAndClock() -> impl IntoView {
 pub fn PlayButton(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let shared = use_shared();
-    let plays = Memo::new(move |_| clock.read().playing);
+    let plays = deduplicated(move || clock.read().playing);
     let name = move || if plays.get() { t!("playback" => "Pause") } else { t!("playback" => "Play") };
     let toggle = move |_| {
         if plays.get_untracked() {

@@ -13,12 +13,13 @@ use mini_raft_presenter::t;
 
 pub use self::lost::LostConnection;
 use crate::browser::{Connection, language, use_connection};
-use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run};
+use crate::state::{Dialog, Refresh, deduplicated, use_dialogs, use_dispatcher, use_run};
 
 /// Shows the source in a word. Buttons start to watch a real cluster, or return to its present from an earlier moment.
 #[component]
 pub fn Source() -> impl IntoView {
     let view = use_run().view(Refresh::Frame, source_view);
+    let view = deduplicated(move || view.get());
     let dispatcher = use_dispatcher();
     let source = Memo::new(move |_| view.read().source);
     let connection @ Connection { node, is_locked, .. } = use_connection();

@@ -62,6 +62,7 @@ pub fn Stage() -> impl IntoView {
     let run = use_run();
     let dispatcher = use_dispatcher();
     let shared = use_shared();
+    // The badges combine this with the scene, so it must change in the same step.
     let stage = deduplicated(move || shared.stage.get());
     let scene = shared.scene;
     let is_drawing = shared.is_drawing;
@@ -76,7 +77,7 @@ pub fn Stage() -> impl IntoView {
     });
     // Whether the menu takes the focus. It does so only if it was opened by keyboard.
     let focus_menu = RwSignal::new(false);
-    let waiting = run.view(Refresh::Event, waiting_links);
+    let waiting = run.steady_view(waiting_links);
     let open = OpenMenu::default();
     effect(move || {
         if is_drawing.get()

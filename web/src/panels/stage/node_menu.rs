@@ -11,7 +11,7 @@ use mini_raft_presenter::text::clauses;
 use mini_raft_presenter::{t, tr};
 use web_sys::KeyboardEvent;
 
-use super::nodes::{node_signal, state_word, term_words};
+use super::nodes::{node_without_indexes, state_word, term_words};
 use crate::browser;
 use crate::state::{deduplicated, use_dispatcher, use_shared};
 use crate::ui::{For, explained, focus_node, named, node_name, scroll_into_view};
@@ -73,7 +73,7 @@ fn Menu(
     });
     let layout = Memo::new(move |_| placement.get().0);
     let is_explained = move || placement.get().1;
-    let view = node_signal(stage, node);
+    let view = node_without_indexes(stage, node);
     let state = Memo::new(move |_| {
         let view = view.read();
         let parts = shared.parts.get();

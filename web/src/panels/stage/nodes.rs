@@ -60,8 +60,8 @@ pub(super) fn Nodes(
         >
             <For each=move || 0..count.get() key=|node| *node let:node>
                 {
-                    let view = node_signal(stage, node);
-                    let face = Memo::new(move |_| scene.read().faces.get(node as usize).cloned().unwrap_or_default());
+                    let view = node_without_indexes(stage, node);
+                    let face = deduplicated(move || scene.read().faces.get(node as usize).cloned().unwrap_or_default());
                     let timer = Memo::new(move |_| {
                         if !shared.shows(Part::Timers) || is_bystander(node) {
                             return None;
@@ -70,7 +70,7 @@ pub(super) fn Nodes(
                     });
                     view! {
                         <g transform=move || transform(node) class:bystander=move || is_bystander(node) class:receded=move || recedes(node)>
-                            <Button view face node focus_menu/>
+                            <Button stage view face node focus_menu/>
                             <Words view face node geometry/>
                             // The ring itself is on the canvas, which a screen reader cannot see.
                             <circle r=TIMER_RADIUS fill="none" role=move || timer.read().as_ref().map(|_| "img") aria-label=move || timer.get()></circle>
@@ -82,9 +82,13 @@ pub(super) fn Nodes(
     }
 }
 
-/// Returns a signal of one node of the stage.
-pub(super) fn node_signal(stage: Signal<StageView>, node: u32) -> Signal<NodeView> {
-    deduplicated(move || stage.read().nodes.get(node as usize).cloned().unwrap_or_default())
+/// Returns a signal of one node of the stage, without the indexes of its log. They change with each entry, which would
+/// wake all of the node's attributes and words.
+pub(super) fn node_without_indexes(stage: Signal<StageView>, node: u32) -> Signal<NodeView> {
+    deduplicated(move || {
+        let view = stage.read().nodes.get(node as usize).cloned().unwrap_or_default();
+        NodeView { commit_index: 0, last_index: 0, ..view }
+    })
 }
 
 /// Returns the word for a node's state, or `None` if that would be a role that has not been introduced.
@@ -123,7 +127,13 @@ pub(super) fn term_words(view: &NodeView, parts: Parts) -> Option<String> {
 /// The shapes of a node, as a button that selects it. The style sheet shows or hides each shape by the `data-`
 /// attributes. `face` has what the stage says about the node besides its role and term.
 #[component]
-fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSignal<bool>) -> impl IntoView {
+fn Button(
+    stage: Signal<StageView>,
+    view: Signal<NodeView>,
+    face: Signal<Face>,
+    node: u32,
+    focus_menu: RwSignal<bool>,
+) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let shared = use_shared();
     let what_if =
@@ -161,8 +171,8 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
             data-role=move || view.read().state.name()
             data-shape=move || state_word(&view.read(), shared.parts.get()).map(|_| view.read().state.name())
             data-term=move || view.read().term
-            data-commit=move || view.read().commit_index
-            data-last-index=move || view.read().last_index
+            data-commit=move || stage.read().nodes.get(node as usize).map(|view| view.commit_index)
+            data-last-index=move || stage.read().nodes.get(node as usize).map(|view| view.last_index)
             data-hue=move || view.read().hue()
             data-disk=move || (view.read().waits_for_disk && shared.shows(Part::Laboratory)).to_string()
             data-timer=move || view.read().has_timer.to_string()
@@ -197,16 +207,16 @@ fn Button(view: Signal<NodeView>, face: Memo<Face>, node: u32, focus_menu: RwSig
 /// There are up to three lines. The name is on top. The middle has the value, or else the role. The last line has the
 /// term, and in a large node with a value also the role.
 #[component]
-fn Words(view: Signal<NodeView>, face: Memo<Face>, node: u32, geometry: Signal<Geometry>) -> impl IntoView {
+fn Words(view: Signal<NodeView>, face: Signal<Face>, node: u32, geometry: Signal<Geometry>) -> impl IntoView {
     let shared = use_shared();
-    let word = Memo::new(move |_| {
+    let word = deduplicated(move || {
         // The badge beside a deposed leader usually calls it that. While the badge has rows of dots instead, the word
         // for the role does.
         let is_old = face.with(|face| face.is_deposed && !face.counts.is_empty())
             && view.read().state == NodeState::Leader;
         if is_old { Some(OLD_LEADER.get()) } else { state_word(&view.read(), shared.parts.get()) }
     });
-    let has_value = Memo::new(move |_| face.read().value.is_some());
+    let has_value = deduplicated(move || face.read().value.is_some());
     let is_large = move || geometry.read().has_large_nodes();
     let term = Memo::new(move |_| {
         let words = term_words(&view.read(), shared.parts.get())?;

@@ -2,13 +2,13 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::cluster_view::nodes::{NodeView, StageView};
+use mini_raft_presenter::cluster_view::nodes::StageView;
+use mini_raft_presenter::cluster_view::run_source::RunSource;
 use mini_raft_presenter::graphics::node_state::NodeState;
 use mini_raft_presenter::msg::{ClusterMsg, SelectionMsg};
 use mini_raft_presenter::stage_layout::geometry::RouteEnd;
 use mini_raft_presenter::tr;
 
-use super::nodes::node_signal;
 use crate::state::{deduplicated, use_dispatcher, use_shared};
 use crate::ui::{For, node_name};
 
@@ -17,8 +17,8 @@ use crate::ui::{For, node_name};
 pub(super) fn PowerButtons(stage: Signal<StageView>) -> impl IntoView {
     let geometry = deduplicated(move || stage.read().geometry.clone());
     let count = deduplicated(move || stage.read().nodes.len() as u32);
+    let source = deduplicated(move || stage.read().source);
     let button = move |node: u32| {
-        let view = node_signal(stage, node);
         view! {
             <div
                 class="power-place"
@@ -27,7 +27,7 @@ pub(super) fn PowerButtons(stage: Signal<StageView>) -> impl IntoView {
                 style:top=move || geometry.with(|geometry| percent(geometry.power_button(node).centre.y, geometry.height))
                 style=("--size", move || format!("{:.1}px", geometry.read().power_button(node).width))
             >
-                <Power stage view node/>
+                <Power stage source node/>
             </div>
         }
     };
@@ -44,10 +44,12 @@ fn percent(part: f64, whole: f64) -> String {
 
 /// The button that crashes or restarts a node. It is hidden in a kind of run that cannot do that.
 #[component]
-fn Power(stage: Signal<StageView>, view: Signal<NodeView>, node: u32) -> impl IntoView {
+fn Power(stage: Signal<StageView>, source: Signal<RunSource>, node: u32) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let shared = use_shared();
-    let is_off = Memo::new(move |_| view.read().state == NodeState::Down);
+    let is_off = deduplicated(move || {
+        stage.read().nodes.get(node as usize).is_some_and(|view| view.state == NodeState::Down)
+    });
     let msg = move || if is_off.get() { ClusterMsg::Restart(node) } else { ClusterMsg::Crash(node) };
     let name = move || {
         let server = node_name(node)();
@@ -62,7 +64,7 @@ fn Power(stage: Signal<StageView>, view: Signal<NodeView>, node: u32) -> impl In
             class="power"
             class:highlighted=move || shared.highlights(Part::Power)
             type="button"
-            hidden=move || !shared.shows(Part::Power) || !stage.read().source.why_forbidden(&msg()).is_empty()
+            hidden=move || !shared.shows(Part::Power) || !source.read().why_forbidden(&msg()).is_empty()
             data-off=move || is_off.get().to_string()
             aria-label=name
             title=name

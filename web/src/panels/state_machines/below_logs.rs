@@ -112,7 +112,13 @@ fn use_columns(room: impl Fn() -> Room + Send + Sync + 'static) -> Columns {
         keys.retain(|key| !latest_keys.read().contains(key));
         keys
     });
-    Columns { table: deduplicated(move || table.get()), latest_keys, view: view.into(), other_keys, is_copy }
+    Columns {
+        table: deduplicated(move || table.get()),
+        latest_keys,
+        view: deduplicated(move || view.get()),
+        other_keys,
+        is_copy,
+    }
 }
 
 fn key_heading(key: Arc<str>) -> impl IntoView {

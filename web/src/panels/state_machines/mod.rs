@@ -80,12 +80,12 @@ fn Head(view: Signal<MachinesView>, node: u32) -> impl IntoView {
 /// A key, and its value on each node.
 #[component]
 fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
-    let name = key.clone();
+    let name = Signal::stored(key.clone());
     view! {
         <tr translate="no">
             <th scope="row" title=key.clone()>{key.clone()}</th>
             <For each=move || 0..view.read().nodes.len() key=|position| *position let:position>
-                <Value view key=name.clone() position/>
+                <Value view key=name position/>
             </For>
         </tr>
     }
@@ -96,14 +96,14 @@ fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
 #[component]
 fn Value(
     view: Signal<MachinesView>,
-    key: Arc<str>,
+    key: Signal<Arc<str>>,
     position: usize,
     /// Whether only screen readers and scripts get it.
     #[prop(optional)]
     is_unseen: Option<Memo<bool>>,
 ) -> impl IntoView {
-    let wanted_key = key.clone();
     let value = Memo::new(move |_| {
+        let wanted_key = key.get();
         let view = view.read();
         let row = view.keys.iter().find(|row| row.key == wanted_key);
         row.and_then(|row| row.values.get(position)).cloned().unwrap_or_default()
@@ -119,7 +119,7 @@ fn Value(
             translate="no"
             class:for-screen-readers=move || is_unseen.is_some_and(|is_unseen| is_unseen.get())
             data-differs=move || value.read().differs.to_string()
-            data-kv=move || text().map(|_| format!("node-{}:{key}", node()))
+            data-kv=move || text().map(|_| format!("node-{}:{}", node(), key.get()))
             data-down=move || text().is_none().then(|| (!is_up()).to_string())
             title=text
         >

@@ -9,7 +9,7 @@ use mini_raft_presenter::panels::state_machines::view::MachinesView;
 use mini_raft_presenter::t;
 
 use super::Value;
-use crate::state::use_shared;
+use crate::state::{deduplicated, use_shared};
 use crate::ui::{For, node_name};
 
 /// What the rows show.
@@ -40,6 +40,9 @@ pub(super) fn ServerRow(columns: Columns, position: usize, node: u32) -> impl In
         };
         view! { <td class="server-note" colspan=move || span().max(1)>{note}</td> }
     };
+    let other_key = move |column: usize| {
+        Signal::derive(move || other_keys.read().get(column).cloned().unwrap_or_default())
+    };
     let applied = move || table.read().rows.get(position).map(|row| row.applied.clone());
     view! {
         <tr>
@@ -50,11 +53,12 @@ pub(super) fn ServerRow(columns: Columns, position: usize, node: u32) -> impl In
             </th>
             <Show when=move || note.get().is_none() fallback=note_cell>
                 <td class="data-applied" translate="no" hidden=move || !shared.has_data_table.get()>{applied}</td>
-                <For each=move || latest_keys.get() key=Clone::clone let:key>
-                    <MarkedValue columns key position node/>
+                // A jump in time brings other keys. A cell belongs to its column, so that it keeps its elements then.
+                <For each=move || 0..latest_keys.read().len() key=|column| *column let:column>
+                    <MarkedValue columns column position node/>
                 </For>
-                <For each=move || other_keys.get() key=Clone::clone let:key>
-                    <Value view key position is_unseen=shared.has_data_table/>
+                <For each=move || 0..other_keys.read().len() key=|column| *column let:column>
+                    <Value view key=other_key(column) position is_unseen=shared.has_data_table/>
                 </For>
             </Show>
         </tr>
@@ -70,29 +74,28 @@ fn plain_note(view: &MachinesView, position: usize) -> Option<&'static str> {
 
 /// A value that lights up when it is written, and is marked when it is out of date.
 #[component]
-fn MarkedValue(columns: Columns, key: Arc<str>, position: usize, node: u32) -> impl IntoView {
-    let name = format!("node-{node}:{key}");
-    let cell = Memo::new(move |_| {
-        let table = columns.table.read();
-        let column = table.keys.iter().position(|other| *other == key)?;
-        table.rows.get(position)?.cells.get(column).cloned()
-    });
-    // One closure updates the whole cell. A closure for each attribute would wake at every change of the table.
-    move || {
-        let cell = cell.get()?;
-        let is_named = cell.value.is_some() && !columns.is_copy.get();
-        let text = cell.text().to_owned();
-        Some(view! {
-            <td class="data-value" translate="no" data-agreement=cell.agreement.name() data-hue=cell.lit_term.and_then(hue)>
-                <span
-                    class:just-applied=cell.lit_term.is_some()
-                    data-kv=is_named.then(|| name.clone())
-                    title=cell.value
-                >
-                    {text}
-                </span>
-                <small>{mark(cell.agreement)}</small>
-            </td>
-        })
+fn MarkedValue(columns: Columns, column: usize, position: usize, node: u32) -> impl IntoView {
+    let cell = deduplicated(move || columns.table.read().rows.get(position)?.cells.get(column).cloned());
+    let agreement = move || cell.read().as_ref().map(|cell| cell.agreement);
+    let lit_term = move || cell.read().as_ref()?.lit_term;
+    let value = move || cell.read().as_ref()?.value.clone();
+    let name = move || {
+        if value().is_none() || columns.is_copy.get() {
+            return None;
+        }
+        columns.latest_keys.read().get(column).map(|key| format!("node-{node}:{key}"))
+    };
+    view! {
+        <td
+            class="data-value"
+            translate="no"
+            data-agreement=move || agreement().map(|agreement| agreement.name())
+            data-hue=move || lit_term().and_then(hue)
+        >
+            <span class:just-applied=move || lit_term().is_some() data-kv=name title=value>
+                {move || cell.read().as_ref().map(|cell| cell.text().to_owned())}
+            </span>
+            <small>{move || agreement().map(mark)}</small>
+        </td>
     }
 }

@@ -9,7 +9,7 @@ use mini_raft_presenter::text;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::{TimelineState, ZOOM};
-use crate::state::use_shared;
+use crate::state::{deduplicated, use_shared};
 use crate::ui::{For, Paths, handler_of, is_main_button, named, position_in_handler, watch_size, wheel_turn};
 
 /// Step of an arrow key, and of Page Up and Page Down, as a fraction of the span in view.
@@ -97,7 +97,7 @@ fn Drawing(state: TimelineState) -> impl IntoView {
     let shared = use_shared();
     let causes = shared.causes;
     let is_laboratory = move || shared.shows(Part::Laboratory);
-    let paths = Memo::new(move |_| paths(&view.read(), width.get()));
+    let paths = deduplicated(move || paths(&view.read(), width.get()));
     let labels = Memo::new(move |_| {
         if !is_laboratory() {
             leader_labels(&view.read(), width.get())

@@ -92,6 +92,7 @@ pub struct Fit {
 }
 
 /// The values of `grid-column` and `margin-inline` for a mark along a log.
+#[derive(Clone, PartialEq)]
 pub struct MarkPlace {
     pub columns: String,
     pub margins: String,
