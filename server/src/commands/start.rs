@@ -192,7 +192,7 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Names the nodes that have lost their disks, and those that could not start.
+/// Names the nodes that have lost their disks or are cut off, and those that could not start.
 fn warn_of_nodes(started: &Started, dir: &Path) -> anyhow::Result<()> {
     for status in started.view.answers().filter(|status| started.view.has_lost_its_disk(status)) {
         let id = harmless(&status.id);
@@ -200,6 +200,13 @@ fn warn_of_nodes(started: &Started, dir: &Path) -> anyhow::Result<()> {
         pipe::to_stderr(&format!(
             "note: {id} has lost its disk and does not vote. First check that the disk is mounted. If the data is lost, \
              `{admit}` lets it vote again\n"
+        ))?;
+    }
+    for status in started.view.answers().filter(|status| started.view.is_cut_off(status)) {
+        pipe::to_stderr(&format!(
+            "note: {} runs, but its link with the leader is cut. To heal it, click \"Heal all\" on the page, or send \
+             POST /v1/chaos/heal to both nodes\n",
+            harmless(&status.id)
         ))?;
     }
     for failed in &started.failed {

@@ -391,6 +391,8 @@ fn why_late(view: &ClusterView, answer: &NodeAnswer) -> Option<String> {
         Ok(status) if status.stopping => Some("it is about to end".to_owned()),
         Ok(NodeStatus { contradiction: Some(why), .. }) => Some(why.clone()),
         Ok(NodeStatus { loading: Some(loading), .. }) => Some(format!("it is still {}", loading.in_words())),
+        // It runs, and no wait would make it follow.
+        Ok(status) if view.is_cut_off(status) => None,
         Ok(status) if view.is_member(&status.id) && !view.follows(status) => {
             Some(format!("it does not follow the leader: it is a {} in term {}", status.role, status.term))
         }
@@ -419,6 +421,9 @@ fn describe_progress(view: &ClusterView) -> String {
     match view.leader() {
         Some(leader) => {
             format!("{answering} of {all} nodes answer, {} leads in term {}", leader.id, leader.term)
+        }
+        None if view.has_cuts() => {
+            format!("{answering} of {all} nodes answer, no leader yet, and links are cut through /v1/chaos")
         }
         None => format!("{answering} of {all} nodes answer, no leader yet"),
     }

@@ -13,7 +13,7 @@ use super::problem::Problem;
 use super::request::options_of;
 use super::{App, CountersView};
 use crate::client;
-use crate::node::{ActorStatus, Loading, LoadingPhase, NodeFailure};
+use crate::node::{ActorStatus, InjectedCuts, Loading, LoadingPhase, NodeFailure};
 use crate::platform::tls::Expiry;
 use crate::settings::{ClientToken, NodeTls};
 
@@ -32,6 +32,7 @@ struct StatusView {
     joining: bool,
     /// Whether `/v1/chaos` exists.
     chaos: bool,
+    cuts: InjectedCuts,
     /// How many tokens this node accepts; 0 if it asks for none.
     client_tokens: usize,
     expired: Option<String>,
@@ -72,6 +73,7 @@ pub(super) async fn status(State(app): State<App>, uri: Uri) -> Result<Response,
         peers,
         joining: app.membership.is_joining(),
         chaos: app.identity.chaos,
+        cuts: app.peer_auth.links().cuts(),
         client_tokens: app.client_token.as_ref().map_or(0, ClientToken::count),
         expired: expiry.and_then(Expiry::expired),
         expiring: expiry.map(Expiry::expiring).unwrap_or_default(),

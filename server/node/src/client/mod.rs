@@ -35,7 +35,9 @@ pub(crate) use http::{NODE_URL, connections, innermost};
 pub use problem::{ReportedEffect, ReportedProblem};
 pub use request::{ApiRequest, Repeat};
 pub use retry::{CallFailure, REPEAT_SPAN};
-pub use status::{NodeStatus, ReportedCounters, ReportedLoading, ReportedPeer, ReportedProgress};
+pub use status::{
+    NodeStatus, ReportedCounters, ReportedCuts, ReportedLoading, ReportedPeer, ReportedProgress,
+};
 pub use token::{NotAToken, Token};
 pub use url::{NodeUrl, NotAUrl};
 pub use wait::SILENT_WAIT_MAX;

@@ -102,6 +102,9 @@ pub struct NodeStatus {
     /// Whether its clients may cut it off, pause it and crash it (`/v1/chaos`).
     #[serde(default)]
     pub chaos: bool,
+    /// The links that it has cut because a client asked for it. `None` if it does not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cuts: Option<ReportedCuts>,
     /// How many client tokens it accepts; 0 if it asks for none. `None` from an older version, which reports neither
     /// dates nor links.
     #[serde(default)]
@@ -147,6 +150,16 @@ impl ReportedLoading {
         let percent = u128::from(self.done) * 100 / u128::from(self.total.max(1));
         u64::try_from(percent).unwrap_or(100).min(100)
     }
+}
+
+/// The links that a node has cut through `/v1/chaos/cut`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(expecting = "an object")]
+pub struct ReportedCuts {
+    /// The peers to which it sends nothing.
+    pub to: Vec<String>,
+    /// The peers whose messages it drops.
+    pub from: Vec<String>,
 }
 
 /// The name and the URL of a node.
@@ -209,6 +222,11 @@ impl NodeStatus {
     /// The URL that the node has for itself.
     pub(super) fn own_url(&self) -> Option<&NodeUrl> {
         self.peers.iter().find(|peer| peer.id == self.id).map(|peer| &peer.url)
+    }
+
+    /// Whether the node says that it has cut its link with this peer, in either direction.
+    pub(super) fn has_cut(&self, peer: &str) -> bool {
+        self.cuts.as_ref().is_some_and(|cuts| cuts.to.iter().chain(&cuts.from).any(|id| id == peer))
     }
 
     /// Whether the node considers itself the leader.

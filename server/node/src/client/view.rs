@@ -237,6 +237,16 @@ impl ClusterView {
             .is_some_and(|leader| status.term == leader.term && status.leader.as_ref() == Some(&leader.id))
     }
 
+    /// Whether an injected cut separates this node from the leader.
+    pub fn is_cut_off(&self, status: &NodeStatus) -> bool {
+        self.leader().is_some_and(|leader| leader.has_cut(&status.id) || status.has_cut(&leader.id))
+    }
+
+    /// Whether any node reports an injected cut.
+    pub fn has_cuts(&self) -> bool {
+        self.answers().any(|status| self.nodes.iter().any(|peer| status.has_cut(&peer.node.id)))
+    }
+
     /// The nodes that are still loading their data, each with its progress.
     pub fn loading(&self) -> impl Iterator<Item = (&str, &ReportedLoading)> {
         self.answers().filter_map(|status| Some((status.id.as_str(), status.loading.as_ref()?)))

@@ -127,6 +127,11 @@ fn first_keys(page: &RecordPage) -> Vec<FeedKey<'_>> {
     keys
 }
 
+/// The last index that a view of this node leaves out.
+pub(super) fn last_omitted(node: &Node<Paper>) -> Index {
+    last_entries(node).first().map_or(node.log().last().index, |first| first.index.prev())
+}
+
 /// The last entries of the log, the oldest first.
 fn last_entries(node: &Node<Paper>) -> Vec<&Entry> {
     let log = node.log();

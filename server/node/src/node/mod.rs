@@ -38,5 +38,5 @@ pub(crate) use identity::IDENTITY_HEADER;
 pub use membership::{Addresses, Membership};
 pub(crate) use membership::{ChangeError, ChangedMembers, Coordinator, list_ids};
 pub use peers::auth::{FrameStream, PeerAuth, Received};
-pub use peers::link_faults::{Direction, InjectedLinkFault, LinkFaults};
+pub use peers::link_faults::{Direction, InjectedCuts, InjectedLinkFault, LinkFaults};
 pub(crate) use start::StartingNode;

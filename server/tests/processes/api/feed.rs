@@ -1,11 +1,11 @@
 //! The feed of a real node: a reader gets every line, in order, or is told that lines are missing.
 
-use mini_raft_node::client::Http;
 use mini_raft_node::client::feed::{FeedItem, FeedSubscription, NoFeed};
+use mini_raft_node::client::{ApiRequest, Http};
 use rustix::process::Signal;
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use crate::fixture::{BlockOn, Deadline, TIMEOUT, TestCluster, eventually};
+use crate::fixture::{BlockOn, Deadline, STEADY, TIMEOUT, TestCluster, eventually, put_once};
 
 fn open(test: &TestCluster, from: Option<&str>) -> Result<FeedSubscription, NoFeed> {
     FeedSubscription::open(&Http::new(), &test.url("node-0"), from).block_on()
@@ -102,4 +102,33 @@ fn a_position_that_makes_no_sense_is_refused() {
     let test = TestCluster::start(1, &[]);
     let refused = open(&test, Some("yesterday")).expect_err("no position");
     assert!(format!("{refused:?}").contains("400"), "{refused:?}");
+}
+
+fn post(test: &TestCluster, id: &str, path: &str) {
+    assert!(test.ask(id, &ApiRequest::post(path.to_owned(), &json!({}))).status.is_success(), "{path}");
+}
+
+fn next_of_kind(feed: &mut FeedSubscription, ev: &str) -> Value {
+    Deadline::after(TIMEOUT, ev).repeat(|| Some(line(feed).1).filter(|line| line["ev"] == ev))
+}
+
+#[test]
+fn a_view_follows_an_installed_snapshot() {
+    let test = TestCluster::start(3, &["--enable-chaos", STEADY]);
+    test.make_leader("node-1");
+    post(&test, "node-0", "/v1/chaos/cut");
+    assert!(test.ask("node-1", &put_once("a", "1")).status.is_success());
+    // After a restart, the logs begin with the snapshots.
+    for id in test.others("node-0") {
+        test.until(&id, "it has the key", |status| status.keys == 1);
+        post(&test, &id, "/v1/snapshot");
+    }
+    for id in test.others("node-0") {
+        test.kill(&id);
+        test.spawn(&id);
+    }
+    let mut feed = open(&test, None).expect("a feed");
+    post(&test, "node-0", "/v1/chaos/heal");
+    next_of_kind(&mut feed, "snapshot");
+    assert_eq!(next_of_kind(&mut feed, "view")["keys"][0]["value"], "1");
 }

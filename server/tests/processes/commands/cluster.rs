@@ -3,8 +3,9 @@
 use std::net::TcpListener;
 
 use mini_raft_cli::process::OsProcess;
+use mini_raft_node::client::ApiRequest;
 use rustix::process::Signal;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::fake_nodes::{fake, stranger};
 use crate::fixture::{
@@ -158,6 +159,22 @@ fn starting_waits_for_a_node_that_is_about_to_end_and_starts_it_again() {
     assert_eq!(after.len(), 3);
     assert!(before.iter().all(|process| !process.is_running() && !after.contains(process)));
     assert_eq!(test.json(&["status"])["healthy"], true);
+}
+
+#[test]
+fn a_node_reports_its_cuts_and_start_does_not_call_it_failed() {
+    let test = TestCluster::start(3, &["--enable-chaos", STEADY]);
+    let leader = test.leader().id;
+    let follower = &test.others(&leader)[0];
+    for (direction, to, from) in [("in", 0, 2), ("out", 2, 0), ("both", 2, 2)] {
+        test.ask(follower, &ApiRequest::post("/v1/chaos/cut".to_owned(), &json!({ "direction": direction })));
+        let cuts = test.status(follower).cuts.expect("it reports them");
+        assert_eq!((cuts.to.len(), cuts.from.len()), (to, from), "{direction}");
+    }
+    test.until(follower, "it misses the leader", |status| status.leader.is_none());
+    assert_eq!(test.json(&["start"])["failed"], json!([]));
+    let said = stderr(&test.run(&["start"]));
+    assert!(said.contains(&format!("{follower} runs, but its link with the leader is cut")), "{said}");
 }
 
 #[test]

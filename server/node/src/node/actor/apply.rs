@@ -186,6 +186,7 @@ impl Actor {
         self.committed.restoring = None;
         self.committed.applied = index;
         self.snapshot_due.installed(self.store.size(), bytes);
+        self.recorder.restored();
         self.changes.reset_at(self.store.applied_index() + 1);
         self.changes.tell();
     }

@@ -6,7 +6,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
 use mini_raft_protocol::NodeId;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 /// Which way a link is cut.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -30,6 +30,13 @@ pub enum InjectedLinkFault {
     Delay(Duration),
 }
 
+/// The links that this node has cut, as its status reports them.
+#[derive(Debug, Default, Serialize)]
+pub struct InjectedCuts {
+    to: Vec<NodeId>,
+    from: Vec<NodeId>,
+}
+
 /// The faults of all links of this node. Clones share the same faults.
 #[derive(Clone, Debug, Default)]
 pub struct LinkFaults {
@@ -47,6 +54,20 @@ impl LinkFaults {
             };
         }
         self.any.store(!faults.is_empty(), Ordering::Release);
+    }
+
+    pub fn cuts(&self) -> InjectedCuts {
+        let mut cuts = InjectedCuts::default();
+        for (peer, fault) in self.faults.read().unwrap_or_else(PoisonError::into_inner).iter() {
+            let InjectedLinkFault::Cut(direction) = *fault else { continue };
+            if direction != Direction::In {
+                cuts.to.push(*peer);
+            }
+            if direction != Direction::Out {
+                cuts.from.push(*peer);
+            }
+        }
+        cuts
     }
 
     /// Whether messages from this peer are lost.
