@@ -163,6 +163,47 @@ liveTest("A link that is cut in the page is cut between the real processes", asy
   await becomes(page, name, { role: "follower", term: next.term });
 });
 
+const chaos = (name, fault) => fetch(`${urls[name]}/v1/chaos/${fault}`, { method: "POST" });
+
+liveTest("The page of an isolated node shows the cuts after a reload, reaches the leader, and heals them", async ({ page, by }) => {
+  const { name } = await leader(page);
+  await chaos(by, "cut");
+  await cutIs(page, by, name, true);
+  await page.reload();
+  await cutIs(page, name, by, true);
+  await send(page, "set", { key: "island", value: "Senja" });
+  await holds(page, "island", "Senja", [name]);
+  await page.getByRole("tab", { name: "Dashboard" }).click();
+  await page.locator('[data-health="degraded"]').waitFor();
+  await page.getByRole("button", { name: "Heal all" }).click();
+  await page.locator('[data-health="healthy"]').waitFor();
+  await holds(page, "island", "Senja", NODES);
+});
+
+liveTest("A follower that is asked only once refuses a request", async ({ page, by }) => {
+  await leader(page);
+  await page.getByRole("checkbox", { name: "once" }).check();
+  await send(page, "set", { key: "once", value: "no", ask: by });
+  await page.locator('.state-request[data-state="failed"]').getByText(/refused/).waitFor();
+  assert.equal((await fetch(`${urls[by]}/v1/kv/once`)).status, 404);
+});
+
+liveTest("The page gets a fresh view of a node whose line it cannot read", async ({ page }) => {
+  await page.addInitScript(() => {
+    const { get } = Object.getOwnPropertyDescriptor(MessageEvent.prototype, "data");
+    Object.defineProperty(MessageEvent.prototype, "data", {
+      get() {
+        const data = get.call(this);
+        return typeof data === "string" ? data.replaceAll('"ev":"append"', '"ev":"unreadable"') : data;
+      },
+    });
+  });
+  await page.reload();
+  const { name } = await leader(page);
+  await fetch(`${urls[name]}/v1/kv/fresh`, { method: "PUT", body: "yes" });
+  await holds(page, "fresh", "yes", NODES);
+});
+
 liveTest("Without a connection, the page names no leader, gives no verdict, and offers the other nodes", async ({ page }) => {
   const { name } = await leader(page);
   await page.goto(urls[name]);
@@ -193,4 +234,25 @@ liveTest("The dashboard counts the writes of other clients, and the tab Data sho
   await page.getByRole("tab", { name: "Data" }).click();
   const value = page.locator(`.state-table [data-kv="${name}:port"] span`);
   assert.ok(await value.evaluate((cell) => cell.scrollWidth <= cell.clientWidth && cell.scrollHeight <= cell.clientHeight + 1));
+});
+
+liveTest("The page and the feed follow a repair of more entries than a view has", async ({ page }) => {
+  const old = await leader(page);
+  // Their values are more than the 4 MiB that a view covers.
+  const body = "x".repeat(1_000_000);
+  await chaos(old.name, "cut");
+  await Promise.all([1, 2, 3, 4, 5, 6].map(() => fetch(`${urls[old.name]}/v1/kv/lost`, { method: "PUT", body })));
+  await page.reload();
+  const next = await leader(page, { term: old.term + 1, not: [old.name] });
+  await fetch(`${urls[next.name]}/v1/kv/after`, { method: "PUT", body: "repair" });
+  const feed = await fetch(`${urls[old.name]}/v1/events`, { signal: AbortSignal.timeout(60_000) });
+  await chaos(old.name, "heal");
+  let lines = "";
+  const viewAfterRepair = /"ev":"truncate".*"ev":"view"/s;
+  for await (const text of feed.body.pipeThrough(new TextDecoderStream())) {
+    lines += text;
+    if (viewAfterRepair.test(lines)) break;
+  }
+  assert.match(lines, viewAfterRepair);
+  await holds(page, "after", "repair", NODES);
 });

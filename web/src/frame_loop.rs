@@ -263,6 +263,9 @@ impl FrameLoop {
         if let Some(key) = session.outbox.message_log.take() {
             browser::fetch_message_log(key, self.dispatcher);
         }
+        if std::mem::take(&mut session.outbox.wants_fresh_views) && self.watches {
+            self.connection.skip_to_present();
+        }
         for request in session.outbox.requests.drain(..) {
             self.connection.ask(request);
         }

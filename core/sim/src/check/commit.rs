@@ -156,6 +156,10 @@ impl Commits {
     ) {
         let server = servers.get(leader);
         let Some(entry) = predecessors.at(server.log_end, index) else {
+            // A recording may have only the end of the leader's log.
+            if predecessors.has_begun_late() && index <= server.log_end.index {
+                return;
+            }
             let detail = format!("{leader} commits index {index}; its log ends with {}.", server.log_end);
             report.broken(Property::Durability, detail, [index], [leader]);
             return;

@@ -38,7 +38,7 @@ pub use report::PropertyStatus;
 
 use crate::cluster::event::{Event, EventKind, Violation};
 use crate::cluster::setup::{LOG_ENTRIES_MAX, Setup};
-use mini_raft_protocol::{Configuration, Index};
+use mini_raft_protocol::{Configuration, Index, NodeId};
 
 use commit::Commits;
 use durability::DurabilityCheck;
@@ -61,6 +61,8 @@ const ENTRIES_REMEMBERED: u64 = 2 * LOG_ENTRIES_MAX;
 #[derive(Clone, Debug)]
 pub struct Checks {
     servers: KnownServers,
+    /// The servers of whose logs and data a recording has lost track.
+    untracked: BTreeSet<NodeId>,
     predecessors: Predecessors,
     earlier_elections: EarlierElections,
     elections: Elections,
@@ -78,6 +80,7 @@ impl Checks {
         let safe = initial::last_safe_entry(setup);
         let mut checks = Checks {
             servers: KnownServers::new(&configuration),
+            untracked: BTreeSet::new(),
             predecessors: Predecessors::default(),
             earlier_elections: EarlierElections::new(setup),
             elections: Elections::default(),
@@ -110,11 +113,16 @@ impl Checks {
         if matches!(event.kind, EventKind::Violation(_)) {
             return Vec::new();
         }
+        self.update_untracked(event);
         let judges_histories = self.judges(Property::Linearizability);
         let mut report = EventViolations::new(&mut self.reports, event.seq);
         // Each check sees the servers as they were before the event.
         self.earlier_elections.observe(event, &mut report);
         self.elections.observe(event, &mut report);
+        // The remaining checks rely on the server's log.
+        if event.node.is_some_and(|node| self.untracked.contains(&node)) {
+            return report.into_found();
+        }
         log::observe(event, &self.servers, &mut self.predecessors, &mut report);
         self.durability.observe(event, &self.servers, &self.predecessors, &self.commits, &mut report);
         self.commits.observe(event, &self.servers, &self.predecessors, &mut report);
@@ -166,6 +174,19 @@ impl Checks {
     /// Nothing is then said about that key until a read shows its value again.
     pub fn undecided(&self) -> u64 {
         self.histories.undecided()
+    }
+
+    fn update_untracked(&mut self, event: &Event) {
+        let Some(node) = event.node else { return };
+        match event.kind {
+            EventKind::Untracked => {
+                self.untracked.insert(node);
+            }
+            EventKind::Sight { .. } | EventKind::Wipe => {
+                self.untracked.remove(&node);
+            }
+            _ => {}
+        }
     }
 
     /// Forgets what all servers have compacted, since servers start again from their snapshots. Entries far behind the last

@@ -112,7 +112,7 @@ impl Predecessors {
                 return Some(EntryId { term: end.term, index });
             }
             // The recording began in the middle of this term, so its earlier entries are unknown.
-            if of_term.before.term == end.term {
+            if of_term.before.term == end.term && index < of_term.before.index {
                 return None;
             }
             end = of_term.before;

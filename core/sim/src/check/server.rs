@@ -141,11 +141,13 @@ impl KnownServer {
                 let log_end = node.last_log();
                 let on_disk =
                     node.entries.iter().rev().map(Entry::id).find(|id| id.index <= node.durable_index);
+                // The disk may lag behind all reported entries, for example while it stores a snapshot.
+                let unreported = EntryId { index: node.before.index.min(node.durable_index), ..node.before };
                 *self = KnownServer {
                     role: node.role,
                     role_term: node.hard_state.current_term,
                     log_end,
-                    disk_end: on_disk.unwrap_or(node.before),
+                    disk_end: on_disk.unwrap_or(unreported),
                     uncut: NOT_TRUNCATED,
                     wiped_end: self.wiped_end,
                     commit_index: node.commit_index,

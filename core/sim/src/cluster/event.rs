@@ -149,6 +149,10 @@ pub enum EventKind {
         /// Its keys and values, as far as the recording has them.
         kv: Arc<kv::KvMachine>,
     },
+    /// A recording has lost track of a node's log and data. They are unknown until its next [`EventKind::Sight`].
+    #[doc(hidden)] // For the page only; not promised.
+    #[serde(skip)]
+    Untracked,
     /// A node's process started.
     Restart {
         /// Term and vote found on disk.

@@ -15,7 +15,7 @@ use super::client::{Client, Operation};
 use super::command::{Command, LinkTargets, Target};
 use super::disk::Disk;
 use super::event::{Endpoint, Event, EventKind, NetworkPayload, SnapshotOrigin};
-use super::machine::{Machine, Process};
+use super::machine::{Machine, Process, Unknown};
 use super::network::Flight;
 use super::record::Record;
 use super::setup::Setup;
@@ -144,7 +144,12 @@ impl World {
             return Err(format!("there is no {id}"));
         };
         match kind {
-            EventKind::Sight { node, kv } => machine.replay_state(nodes, node, kv),
+            EventKind::Sight { node, kv } => {
+                machine.replay_state(nodes, node, kv);
+                machine.unknown = Unknown::Nothing;
+            }
+            EventKind::Untracked => machine.lose_track(nodes),
+            kind if machine.is_untracked() && changes_log_or_data(kind) => {}
             EventKind::Restart { hard_state, last, snapshot_index } => {
                 machine.boots += 1;
                 machine.replay_state(
@@ -152,12 +157,14 @@ impl World {
                     &state_after_restart(nodes, *hard_state, *last, *snapshot_index),
                     &kv::KvMachine::new(),
                 );
+            }
+            EventKind::Crash { .. } => {
+                machine.replay_crash();
                 // A node cuts links only for the lifetime of its process.
                 for to in 0..nodes {
                     self.network.set_cut(id, NodeId(to), false);
                 }
             }
-            EventKind::Crash { .. } => machine.replay_crash(),
             EventKind::Wipe if machine.process.is_none() => {
                 machine.disk.wipe();
                 machine.wipes += 1;
@@ -166,7 +173,11 @@ impl World {
                 let Machine { process: Some(process), disk, .. } = machine else {
                     return Err(format!("{id} has not reported its state yet, or is not running"));
                 };
-                return process.apply_recorded(kind, disk);
+                process.apply_recorded(kind, disk)?;
+                if let EventKind::Snapshot { origin: SnapshotOrigin::Installed, .. } = kind {
+                    process.kv = kv::KvMachine::new();
+                    machine.unknown = Unknown::Data;
+                }
             }
         }
         Ok(())
@@ -277,6 +288,25 @@ impl Machine {
         self.boots = self.boots.max(1);
     }
 
+    /// Forgets the log and the data. The role, the term and the vote stay, because later events still keep them right.
+    fn lose_track(&mut self, nodes: u32) {
+        self.unknown = Unknown::LogAndData;
+        let Some(node) = self.node() else { return };
+        let hard_state = HardState {
+            current_term: node.current_term(),
+            voted_for: node.voted_for(),
+            forgetful: node.forgets(),
+        };
+        let sight = Sight {
+            role: node.role(),
+            leader: node.leader(),
+            configuration: (node.configuration_index(), Arc::new(node.configuration().clone())),
+            votes_granted: node.votes_granted().collect(),
+            ..state_after_restart(nodes, hard_state, EntryId::ZERO, Index::ZERO)
+        };
+        self.replay_state(nodes, &sight, &kv::KvMachine::new());
+    }
+
     fn replay_crash(&mut self) {
         if let Some(process) = self.process.take() {
             self.commit_at_crash = process.node.commit_index();
@@ -323,13 +353,9 @@ impl Process {
                     self.kv.run(op);
                 }
             }
-            EventKind::Snapshot { last_included, origin } => {
+            EventKind::Snapshot { last_included, .. } => {
                 node.told_snapshot(*last_included);
                 disk.replay_snapshot(node.log().clone());
-                if *origin == SnapshotOrigin::Installed {
-                    // The record does not contain the snapshot's data. A `Sight` of the node's new state follows.
-                    self.kv = kv::KvMachine::new();
-                }
             }
             EventKind::Pause => self.waiting = Some(Vec::new()),
             EventKind::Resume => self.waiting = None,
@@ -337,6 +363,18 @@ impl Process {
         }
         Ok(())
     }
+}
+
+fn changes_log_or_data(kind: &EventKind) -> bool {
+    matches!(
+        kind,
+        EventKind::Append { .. }
+            | EventKind::Truncate { .. }
+            | EventKind::Sync { .. }
+            | EventKind::Commit { .. }
+            | EventKind::Apply { .. }
+            | EventKind::Snapshot { .. }
+    )
 }
 
 /// Returns a write that changes only the log. Recordings have no ids of writes.

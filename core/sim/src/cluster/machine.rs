@@ -58,6 +58,16 @@ pub struct Machine {
     pub(super) timer: Option<QueueSlot>,
     /// The end of the sync under way on the event queue.
     pub(super) sync: Option<QueueSlot>,
+    pub(super) unknown: Unknown,
+}
+
+/// What a recording has lost track of, until the node reports its whole state again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Unknown {
+    Nothing,
+    /// The node has installed a snapshot, whose content is not recorded.
+    Data,
+    LogAndData,
 }
 
 /// A server's process: everything that a crash loses.
@@ -115,6 +125,7 @@ impl Machine {
             boots: 0,
             timer: None,
             sync: None,
+            unknown: Unknown::Nothing,
         }
     }
 
@@ -148,6 +159,18 @@ impl Machine {
     #[doc(hidden)] // For the page only; not promised.
     pub fn known_commit(&self) -> Index {
         self.node().map_or(self.commit_at_crash, |node| node.commit_index())
+    }
+
+    /// Whether a recording has lost track of the log and the data. Both look empty then.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn is_untracked(&self) -> bool {
+        self.unknown == Unknown::LogAndData
+    }
+
+    /// Whether a recording lacks something that the node's next `view` would bring.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn needs_view(&self) -> bool {
+        self.unknown != Unknown::Nothing
     }
 
     /// The state machine; `None` when crashed.

@@ -254,7 +254,7 @@ fn ev(kind: &EventKind) -> &'static str {
     match kind {
         EventKind::Fact(Fact::RoleChanged { .. }) => "role",
         EventKind::Fact(Fact::ConfigurationInUse { .. }) => "config",
-        EventKind::Fact(_) | EventKind::Sight { .. } => "",
+        EventKind::Fact(_) | EventKind::Sight { .. } | EventKind::Untracked => "",
         EventKind::Vote { .. } => "vote",
         EventKind::Append { .. } => "append",
         EventKind::Truncate { .. } => "truncate",

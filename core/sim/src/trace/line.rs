@@ -54,8 +54,8 @@ pub fn add_event(
         EventKind::Fact(Fact::ConfigurationInUse { index, configuration }) => {
             json::text(&FactLine::Config { configuration, index: *index })
         }
-        // Only recordings have sights, and their lines are written already.
-        EventKind::Fact(_) | EventKind::Sight { .. } => return false,
+        // Only recordings have the latter two, and their lines are written already.
+        EventKind::Fact(_) | EventKind::Sight { .. } | EventKind::Untracked => return false,
         kind => json::with_commands(kind, command),
     };
     // In a trace, `ev` comes first, then the node, then all other fields. Serde writes the tag `ev` first.

@@ -71,6 +71,12 @@ impl RecordedLine {
         T::deserialize(&self.0).map_err(|problem| problem.to_string())
     }
 
+    /// Whether this is the `view` of a node that is still loading a snapshot. Its keys are about to be replaced.
+    pub(super) fn is_view_during_restore(&self) -> bool {
+        let applied = self.0["last_applied"].as_u64();
+        self.0["ev"] == "view" && applied < self.0["snapshot_index"].as_u64()
+    }
+
     /// Reads the event.
     // See `Reader::line`.
     #[inline]

@@ -4,6 +4,9 @@
 //! nodes, there are only the lines, from a file or as they arrive. A [`Reader`] takes them one after another and adds
 //! their events to a [`Record`], which a [`World`] can replay. The reader refuses lines that are impossible, and no
 //! line makes it panic.
+//!
+//! A `view` has only the end of a node's log. So a line can be possible, and still leave the reader without the node's
+//! state. The node is then *untracked* until its next `view`: its log and data are unknown, and no check judges them.
 
 mod line;
 mod node_state;
@@ -18,6 +21,7 @@ use serde::Deserialize;
 use self::line::{CommonFields, NodeAndTerm, Recorded, RecordedLine, StartLine};
 
 pub use self::simulated::{Simulated, simulated};
+use crate::cluster::command::{Command, LinkTargets};
 use crate::cluster::event::DropReason;
 use crate::cluster::{Endpoint, Event, EventKind, Machine, NetworkPayload, Record, World};
 use crate::scenario::limits;
@@ -108,6 +112,39 @@ impl Reader {
         self.own.push(Event { at, ..event });
     }
 
+    /// The state of the nodes after the last line.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn world(&self) -> &World {
+        &self.world
+    }
+
+    /// Cuts or heals one direction of a link from now on, unless it is so already.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn set_cut(&mut self, from: NodeId, to: NodeId, is_cut: bool) {
+        if self.world.network().link(from, to).is_none_or(|link| link.cut == is_cut) {
+            return;
+        }
+        let from = from.into();
+        let to = to.into();
+        let command = if is_cut {
+            Command::Cut { from, to, both: false }
+        } else {
+            Command::Heal { link: Some(LinkTargets { from, to, both: false }) }
+        };
+        self.add_at_end(None, Term::ZERO, EventKind::Fault(command));
+    }
+
+    /// Makes a node untracked from now on. A caller that skips a line of the node must call this.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn lose_track_of(&mut self, id: NodeId) {
+        if let Some(machine) = self.world.machine(id)
+            && !machine.is_untracked()
+        {
+            let term = machine.node().map_or(Term::ZERO, |node| node.current_term());
+            self.add_at_end(Some(id), term, EventKind::Untracked);
+        }
+    }
+
     /// Reads the next line.
     ///
     /// # Errors
@@ -153,9 +190,16 @@ impl Reader {
                         kind: EventKind::Wipe,
                     })?;
                 }
+                if self.truncates_unknown_entries(node, &kind) {
+                    self.lose_track_of(node);
+                }
                 let cause = self.cause(&kind);
                 let term = self.current_term(node, &kind, term);
-                self.add_event(Event { seq: 0, at, cause, node: Some(node), term, kind })
+                self.add_event(Event { seq: 0, at, cause, node: Some(node), term, kind })?;
+                if line.is_view_during_restore() {
+                    self.lose_track_of(node);
+                }
+                Ok(())
             }
         }
     }
@@ -232,13 +276,22 @@ impl Reader {
         entries
     }
 
+    /// Whether a node removes entries from before those that it has reported. Removing a committed one stays impossible.
+    fn truncates_unknown_entries(&self, id: NodeId, kind: &EventKind) -> bool {
+        let EventKind::Truncate { from } = kind else { return false };
+        let Some(node) = self.world.machine(id).and_then(Machine::node) else { return false };
+        node.commit_index() < *from && *from < node.log().first_index()
+    }
+
     /// Whether a node that had a log starts with an empty disk. It cannot report that itself, because it remembers
     /// nothing.
     fn has_lost_its_disk(&self, id: NodeId, kind: &EventKind) -> bool {
         let EventKind::Restart { hard_state, last, .. } = kind else { return false };
         let starts_empty = hard_state.current_term == Term::ZERO && *last == EntryId::ZERO;
-        let had_a_log =
-            self.world.machine(id).is_some_and(|machine| machine.disk().log().last() != EntryId::ZERO);
+        let had_a_log = self
+            .world
+            .machine(id)
+            .is_some_and(|machine| machine.is_untracked() || machine.disk().log().last() != EntryId::ZERO);
         starts_empty && self.is_down(id) && had_a_log
     }
 
@@ -292,6 +345,13 @@ impl Reader {
             self.drop_message(message, at, None, DropReason::Down);
         }
         Ok(())
+    }
+
+    /// Adds an event that is possible in any state, at the last moment of the record.
+    fn add_at_end(&mut self, node: Option<NodeId>, term: Term, kind: EventKind) {
+        let event = Event { seq: self.record.next(), at: self.record.until(), cause: None, node, term, kind };
+        let _ = self.world.apply_recorded(&event);
+        self.record.add(event);
     }
 
     /// Moves the caller's events up to this moment into the record.

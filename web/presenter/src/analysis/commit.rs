@@ -280,6 +280,8 @@ fn count_copies(world: &World, leader: &Node<Switchable>, id: EntryId) -> Copies
     let are_enough_in_reach = configuration.decides(leader.commit_slack(), |voter| {
         !missing.iter().any(|(node, why)| *node == voter && why.is_out_of_reach())
     });
+    // What has reached an untracked server is unknown.
+    missing.retain(|(voter, why)| *why != NotCounted::NotReached || !super::is_untracked(world, *voter));
     if are_enough_in_reach {
         missing.retain(|(_, why)| !why.is_out_of_reach());
     }

@@ -114,8 +114,13 @@ pub fn op_of(entry: &Entry) -> Option<Op> {
 /// The result is `None` if that is unknown, and `Some(None)` if the key is not set.
 pub fn value(world: &World, machine: &Machine, key: &str) -> Option<Option<Arc<str>>> {
     let value = machine.kv()?.get(key);
-    let is_complete = world.record().is_none() || machine.node()?.log().first_index() == Index(1);
-    (value.is_some() || is_complete).then_some(value)
+    (value.is_some() || has_all_keys(world, machine)).then_some(value)
+}
+
+/// Whether the page surely has all keys of a running server.
+pub(crate) fn has_all_keys(world: &World, machine: &Machine) -> bool {
+    let has_whole_log = machine.node().is_some_and(|node| node.log().first_index() == Index(1));
+    world.record().is_none() || (has_whole_log && !machine.needs_view())
 }
 
 /// Whether a server's value comes from an entry that shows only its term, so that nobody could tell where it is from.
@@ -127,7 +132,8 @@ pub fn is_invented(world: &World, machine: &Machine, key: &str) -> bool {
     hidden.any(|command| command.op == Op::Set { key: key.into(), value: value.clone() })
 }
 
-fn differ(world: &World, one: &Machine, other: &Machine, key: &str) -> bool {
+/// Whether two servers are known to have different values.
+pub(crate) fn differ(world: &World, one: &Machine, other: &Machine, key: &str) -> bool {
     value(world, one, key).zip(value(world, other, key)).is_some_and(|(one, other)| one != other)
 }
 

@@ -46,7 +46,8 @@ fn has_conflict(world: &World, machine: &Machine) -> bool {
 
 /// A follower that the leader reaches does not count: it is behind only for a moment.
 fn stays_behind(world: &World, machine: &Machine) -> bool {
-    log_of(machine).last().index < world.committed().index
+    !machine.is_untracked()
+        && log_of(machine).last().index < world.committed().index
         && member(world, machine.id()) != MemberKind::Outside
         && !world.leader().is_some_and(|leader| reaches(world, leader, machine.id()))
 }

@@ -3,9 +3,9 @@
 use mini_raft_core::raft::NodeId;
 use mini_raft_sim::servers::{are_connected, groups, reaches};
 
-use super::Analysis;
 use super::election::SlowNetwork;
 use super::states::{State, working_leader};
+use super::{Analysis, is_untracked, servers};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Health {
@@ -20,10 +20,17 @@ pub enum Health {
     TooSlow(SlowNetwork),
     /// Nothing can be committed until somebody fixes the cluster.
     NoMajority,
+    /// The log and data of this real node are unknown.
+    Untracked(NodeId),
+    /// A real node has not reported which links it has cut.
+    UnknownCuts,
 }
 
 impl Analysis<'_> {
     pub fn health(self) -> Health {
+        if let Some(node) = servers(self.world).find(|node| is_untracked(self.world, node.id())) {
+            return Health::Untracked(node.id());
+        }
         if let Some(leader) = working_leader(self.world) {
             return if self.reaches_all_voters(leader.id()) { Health::Healthy } else { Health::Degraded };
         }

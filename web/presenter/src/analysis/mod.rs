@@ -130,3 +130,8 @@ impl<'a> Analysis<'a> {
 pub(crate) fn servers(world: &World) -> impl Iterator<Item = &Node<Switchable>> {
     world.machines().iter().filter_map(Machine::node)
 }
+
+/// Whether a recording has lost track of this server's log and data. They look empty then, and nothing follows from them.
+pub(crate) fn is_untracked(world: &World, id: NodeId) -> bool {
+    world.machine(id).is_some_and(Machine::is_untracked)
+}

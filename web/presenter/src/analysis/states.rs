@@ -16,7 +16,7 @@ use super::request_wait::{Wait, request_wait};
 use super::requests::SCRIPTED_CLIENT;
 use super::sides::joint_configuration;
 use super::tally::{Quorum, last_old_entry, majority_of};
-use super::{Analysis, servers};
+use super::{Analysis, is_untracked, servers};
 use crate::msg::is_you;
 
 type Server = Node<Switchable>;
@@ -85,6 +85,8 @@ pub enum State {
     FollowerCutOff { node: NodeId, leader: NodeId },
     /// The latest leader is paused, and no other one reaches a majority.
     LeaderPaused { leader: NodeId },
+    /// The log and data of a real server are unknown.
+    Untracked { node: NodeId },
     /// The user's request waits.
     Waiting(Wait),
     /// No server is a leader, and none that reaches a majority asks for votes.
@@ -144,6 +146,7 @@ impl State {
             | State::AnswersLost { .. }
             | State::FollowerCutOff { .. }
             | State::Behind { .. }
+            | State::Untracked { .. }
             | State::OldEntries { .. } => Importance::Delay,
             State::Copying { is_own: false, .. } => Importance::Routine,
             State::CandidateCutOff { .. }
@@ -214,6 +217,9 @@ pub(super) fn runs(world: &World, id: NodeId) -> bool {
 fn with_leader(analysis: Analysis, leader: &Server) -> Vec<State> {
     let world = analysis.world;
     let id = leader.id();
+    if is_untracked(world, id) {
+        return vec![State::Untracked { node: id }];
+    }
     let configuration = leader.configuration();
     let mut states = Vec::new();
     states.extend(election_state(analysis, Some(leader)));
@@ -305,6 +311,7 @@ fn why_not_following(analysis: Analysis, leader: &Server, server: &Server) -> Op
         RoleName::Follower if !works(world, node, leader.id()) => {
             Some(State::AnswersLost { node, leader: leader.id() })
         }
+        RoleName::Follower if is_untracked(world, node) => Some(State::Untracked { node }),
         RoleName::Follower if is_recovering(analysis, leader, server) => {
             Some(State::Recovering { node, leader: leader.id(), is_behind })
         }

@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use mini_raft_core::raft::{Entry, EntryId, Index, Log, Payload};
-use mini_raft_core::sim::World;
+use mini_raft_core::sim::{Machine, World};
 use mini_raft_sim::servers::{committed_up_to, log_of};
 
 use crate::analysis::data::has_only_term;
@@ -26,6 +26,8 @@ pub struct LogRow {
     pub snapshot: u64,
     /// Whether a real node has only not reported the entries up to `snapshot`. It may still have them.
     pub is_start_unreported: bool,
+    /// Whether a recording has lost track of the whole log.
+    pub is_untracked: bool,
     pub last: u64,
     /// The state of its entries.
     pub reach: LogIndexes,
@@ -145,6 +147,9 @@ impl LogRow {
 
     /// Returns the words on the block before its first entry.
     pub fn snapshot_words(&self) -> String {
+        if self.is_untracked {
+            return "?".to_owned();
+        }
         if self.is_start_unreported {
             // Translators: the first entries of a real server's log, which it has not sent to the page.
             return tr!("1–{last} not reported", last = self.snapshot);
@@ -190,6 +195,10 @@ pub fn log_rows(world: &World, range: Range<u64>, label: fn(&Payload) -> String)
     let mut labels = BTreeMap::new();
     let mut rows = Vec::with_capacity(world.machines().len());
     for machine in world.machines() {
+        if machine.is_untracked() {
+            rows.push(untracked_row(world, machine));
+            continue;
+        }
         let node = machine.node();
         let log = log_of(machine);
         let last = log.last().index.0;
@@ -201,6 +210,7 @@ pub fn log_rows(world: &World, range: Range<u64>, label: fn(&Payload) -> String)
             member: member(world, machine.id()),
             snapshot: log.snapshot_id().index.0,
             is_start_unreported: log.snapshot().is_none() && log.snapshot_id().index > Index::ZERO,
+            is_untracked: false,
             last,
             reach: LogIndexes {
                 durable: node.map_or(last, |node| node.durable_index().0),
@@ -216,6 +226,21 @@ pub fn log_rows(world: &World, range: Range<u64>, label: fn(&Payload) -> String)
         });
     }
     rows
+}
+
+/// Returns the row of an unknown log: one block, as long as the longest known log.
+fn untracked_row(world: &World, machine: &Machine) -> LogRow {
+    let last = world.machines().iter().map(|other| log_of(other).last().index.0).max().unwrap_or(0);
+    LogRow {
+        node: machine.id().0,
+        up: machine.node().is_some(),
+        member: member(world, machine.id()),
+        snapshot: last,
+        is_start_unreported: true,
+        is_untracked: true,
+        last,
+        ..LogRow::default()
+    }
 }
 
 /// Returns the entries of a log in this range. `labels` has the last label of each column: most logs have the same

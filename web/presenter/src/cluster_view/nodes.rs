@@ -40,6 +40,8 @@ pub struct NodeView {
     pub commit_index: u64,
     /// The last index of its log; of a crashed node, of the log on its disk.
     pub last_index: u64,
+    /// Whether these two indexes are unknown, because a recording has lost track of its log.
+    pub is_untracked: bool,
     /// Whether it leads a term that a later leader has ended.
     pub is_deposed: bool,
     /// Whether it waits for a write to its disk.
@@ -163,6 +165,7 @@ pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> No
             state: if machine.boots() > 0 { NodeState::Down } else { NodeState::Unheard },
             term: disk.hard_state().current_term.0,
             last_index: disk.log().last().index.0,
+            is_untracked: machine.is_untracked(),
             member,
             names,
             ..NodeView::default()
@@ -179,6 +182,7 @@ pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> No
         term: node.current_term().0,
         commit_index: node.commit_index().0,
         last_index: node.log().last().index.0,
+        is_untracked: machine.is_untracked(),
         is_deposed: is_deposed(world, node),
         waits_for_disk: node.waits_for_disk(),
         has_timer: node.election_timer().is_some() && !is_idle,

@@ -318,10 +318,10 @@ impl PageSession {
             }
             Msg::Share(msg) => self.share.update(msg, player, &self.library, &self.counterexamples, outbox),
             Msg::Live(msg @ LiveMsg::Connect { .. }) => {
-                self.live.update(msg, player);
+                self.live.update(msg, player, outbox);
                 self.switch_view(PageView::Laboratory);
             }
-            Msg::Live(msg) => self.live.update(msg, player),
+            Msg::Live(msg) => self.live.update(msg, player, outbox),
             Msg::MessageLog(msg) => self.update_message_log(msg),
             Msg::MenuKey { key, focused } => self.press_menu_key(key, focused),
             Msg::StageSize { width, height } => player.stage.resize((width, height)),

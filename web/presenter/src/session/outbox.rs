@@ -9,6 +9,8 @@ pub struct Outbox {
     pub worker_task: Option<WorkerTask>,
     /// The requests to the live cluster, in order.
     pub requests: Vec<ClusterRequest>,
+    /// Whether the stream of the live cluster is to continue with a fresh `view` of each node.
+    pub wants_fresh_views: bool,
     /// The logs of a link, as a text for their dialog. If it is empty, the dialog opens with the text that it has.
     pub typed_logs: Option<String>,
     /// Whether a link asks for the list of common questions.

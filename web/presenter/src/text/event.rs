@@ -130,6 +130,7 @@ fn sentence(event: &Event) -> Sentence {
             ),
             t!("its reports begin or resume here"),
         ),
+        EventKind::Untracked => plain(tr!("the page loses track of {node}")),
         EventKind::Wipe => plain(tr!("{node} loses its disk")),
         EventKind::Pause => plain(tr!("{node} pauses, and loses nothing")),
         EventKind::Resume => plain(tr!("{node} resumes")),

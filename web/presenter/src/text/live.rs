@@ -1,7 +1,9 @@
 //! Texts about watching a real cluster, and about actions that are impossible there.
 
+use mini_raft_core::raft::NodeId;
+
 use crate::i18n::Phrase;
-use crate::phrase;
+use crate::{phrase, tr};
 
 /// The name of the watched cluster in the menu of scenarios.
 pub const NAME: &str = "Live cluster";
@@ -11,6 +13,10 @@ pub const NOBODY_TO_ASK: Phrase = phrase!(
     "The node that serves this page does not answer, so the cluster cannot be reached \
      from here. Ask another node, or wait."
 );
+
+/// The reason why a link between two crashed nodes cannot be cut.
+pub(crate) const NOBODY_TO_CUT: Phrase =
+    phrase!("Only a running node can cut a link, and both of its nodes are down.");
 
 /// The reason why actions are impossible at a past moment of a watched cluster.
 pub const PAST: Phrase =
@@ -35,6 +41,11 @@ pub const NO_MESSAGES: Phrase =
     phrase!("Real nodes send this page their messages only after they have arrived.");
 /// The reason why appending to a value is impossible: the store of a real node has no such operation.
 pub const NO_APPEND: Phrase = phrase!("A real node cannot append: set the whole value.");
+
+/// Says that a real node's log and data are unknown until it reports them again.
+pub(crate) fn untracked(node: NodeId) -> String {
+    tr!("The page has lost track of the log and data of {node}.")
+}
 
 /// Describes the watched cluster, and says what the page does not know about it.
 pub fn about(by: &str, nodes: u64) -> String {

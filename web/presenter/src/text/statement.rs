@@ -200,6 +200,7 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
         State::LeaderPaused { leader } if is_old_leader(world, leader) => server::are_paused(&[leader]),
         State::LeaderPaused { leader } => tr!("The leader, {leader}, is paused and sends no heartbeats."),
         State::Waiting(wait) => waiting_request(wait, may_cite_rule),
+        State::Untracked { node } => super::live::untracked(node),
         State::Uncommitted { leader } => {
             tr!("{leader} is the leader, and has not committed its last entry yet.")
         }

@@ -21,6 +21,9 @@ use crate::state::Dispatcher;
 
 /// The HTTP status with which a node asks for a token.
 const UNAUTHORIZED: u16 = 401;
+/// The status that a browser reports for a redirect that it does not follow, and the only redirect that a node sends.
+const HIDDEN_REDIRECT: u16 = 0;
+const TEMPORARY_REDIRECT: u16 = 307;
 
 /// The connection. Copies are handles to the same one.
 #[derive(Clone, Copy)]
@@ -126,7 +129,9 @@ async fn execute(request: &ClusterRequest) -> Option<HttpAnswer> {
             .await;
     };
     compare_and_set(expected, async |step| match step {
-        CasStep::Read => fetch(&request.path, &options("GET", None)).await,
+        CasStep::Read => {
+            send(&ClusterRequest { method: "GET", body: String::new(), ..request.clone() }, None).await
+        }
         CasStep::Create => send(request, Some(("if-none-match", "*"))).await,
         CasStep::Replace { etag } => send(request, Some(("if-match", &etag))).await,
     })
@@ -140,5 +145,9 @@ async fn send(request: &ClusterRequest, header: Option<(&str, &str)>) -> Option<
     if !request.body.is_empty() {
         options.set_body(&request.body.as_str().into());
     }
-    fetch(&request.path, &options).await
+    let mut answer = fetch(&request.path, &options).await?;
+    if answer.status == HIDDEN_REDIRECT {
+        answer.status = TEMPORARY_REDIRECT;
+    }
+    Some(answer)
 }

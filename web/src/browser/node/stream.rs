@@ -37,6 +37,12 @@ impl Connection {
         if on { self.open_stream() } else { self.replace_source(None) }
     }
 
+    /// Skips the events that have not arrived yet, and continues with a fresh `view` of each node.
+    pub fn skip_to_present(self) {
+        self.stream.update_value(|stream| stream.last_event_id = beyond_all_lines(&stream.last_event_id));
+        self.open_stream();
+    }
+
     /// Opens a stream that was closed while the page was hidden, whenever the page becomes visible.
     pub(super) fn resume_when_visible(self) {
         let resume = move |_| {
@@ -76,8 +82,7 @@ impl Connection {
         let mut stream = self.stream.write_value();
         if stream.lag.is_too_late(&lines, Date::now() as i64) {
             drop(stream);
-            // The page skips what it has missed, and continues with the present.
-            self.watch(true);
+            self.skip_to_present();
             return;
         }
         stream.last_event_id = message.last_event_id();
@@ -114,4 +119,11 @@ impl Connection {
             }
         });
     }
+}
+
+/// Changes an id such as `node-0=4eec.26,node-1=07af.31` to lines that no node has, to which each answers with a `view`.
+/// Unlike an empty id, this one still names the processes, so the stream reports those that have ended meanwhile.
+fn beyond_all_lines(id: &str) -> String {
+    let processes = id.split(',').filter_map(|part| part.split_once('.'));
+    processes.map(|(process, _)| format!("{process}.{}", i64::MAX)).collect::<Vec<_>>().join(",")
 }

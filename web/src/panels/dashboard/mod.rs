@@ -7,9 +7,8 @@ use leptos::prelude::*;
 use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::dashboard::view::{
-    MetricRow, MetricsTable, NodeRow, Overview, health_words, metrics, overview,
+    MetricRow, MetricsTable, NodeRow, Overview, health_words, metrics, shown_overview,
 };
-use mini_raft_presenter::text::short_index;
 
 use crate::state::{Refresh, use_inspect, use_run};
 use crate::ui::{For, Term, explained, node_name};
@@ -17,7 +16,7 @@ use crate::ui::{For, Term, explained, node_name};
 #[component]
 pub fn Dashboard() -> impl IntoView {
     let run = use_run();
-    let cluster = run.view(Refresh::Event, |session| overview(session.analysis()));
+    let cluster = run.view(Refresh::Event, shown_overview);
     let metrics = run.view(Refresh::Text, metrics);
     let is_lost = run.view(Refresh::Event, |session| session.live.is_lost() && session.run().is_recording());
     view! {
@@ -120,8 +119,8 @@ fn Node(row: Signal<NodeRow>) -> impl IntoView {
             </th>
             <td class="nodes-state">{move || row.read().state}</td>
             <td class="nodes-term">{move || row.read().term}</td>
-            <td>{move || short_index(row.read().commit)}</td>
-            <td>{move || short_index(row.read().log)}</td>
+            <td>{move || row.get().index_words(row.get().commit)}</td>
+            <td>{move || row.get().index_words(row.get().log)}</td>
         </tr>
     }
 }

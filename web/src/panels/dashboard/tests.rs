@@ -11,7 +11,7 @@ use crate::test_support::{Mounted, attribute, settled};
 
 #[wasm_bindgen_test]
 async fn the_cluster_and_its_nodes_are_shown_and_a_node_is_opened_by_its_name() {
-    let row = NodeRow { node: 3, state: "leader", term: 5, commit: 142, log: 143 };
+    let row = NodeRow { node: 3, state: "leader", term: 5, commit: 142, log: 143, is_untracked: false };
     let overview = Overview { health: Health::Healthy, leaders: 1, nodes: vec![row], ..Overview::default() };
     let view = RwSignal::new(overview);
     let mounted = Mounted::new(move || view! { <div><Cluster view/></div> });

@@ -48,7 +48,10 @@ fn NetworkTools() -> impl IntoView {
     let minority = use_run().view(Refresh::Event, |session| small_side(session.world()));
     let asks_about_figure = use_run().view(Refresh::Event, |session| figure(session).is_some());
     let can_act = Memo::new(move |_| may_split(shared) && !asks_about_figure.get());
-    let has_cut = move || shared.stage.read().lanes.iter().any(|lane| lane.cut);
+    let has_unknown_cuts =
+        use_run().view(Refresh::Event, |session| session.live.has_unknown_cuts(session.run().now()));
+    let may_have_cut =
+        move || has_unknown_cuts.get() || shared.stage.read().lanes.iter().any(|lane| lane.cut);
     view! {
         <button
             class="tool split"
@@ -75,7 +78,7 @@ fn NetworkTools() -> impl IntoView {
         <button
             class="tool heal-all"
             type="button"
-            disabled=move || !can_act.get() || !has_cut()
+            disabled=move || !can_act.get() || !may_have_cut()
             on:click=move |_| dispatcher.send(ClusterMsg::HealAll)
         >
             {tool_face(Glyph::Heal, t!("Heal all"))}

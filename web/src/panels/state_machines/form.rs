@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::cluster_view::run_source::RunSource;
 use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::experiment::view::{CITIES, next_city};
 use mini_raft_presenter::panels::state_machines::form::Operation;
@@ -131,7 +130,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                 <label
                     class="request-once"
                     title=t!("No other node is asked if this one refuses, or does not answer")
-                    hidden=move || shared.stage.read().source != RunSource::Simulation || shared.screen.get().run == RunKind::ByHand
+                    hidden=move || shared.screen.get().run == RunKind::ByHand
                 >
                     <input
                         type="checkbox"

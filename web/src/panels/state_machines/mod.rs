@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use mini_raft_presenter::panels::state_machines::view::{MachinesView, state_view};
-use mini_raft_presenter::text;
 
 pub use self::below_logs::{RequestForm, ServerData};
 use crate::state::{Refresh, use_run};
@@ -72,7 +71,7 @@ fn Head(view: Signal<MachinesView>, node: u32) -> impl IntoView {
             data-down=move || (!column.get().up).to_string()
         >
             <abbr title=node_name(node)>{move || node_name(node)().replace("node-", "")}</abbr>
-            <small>{move || column.get().up.then(|| text::short_index(column.get().applied))}</small>
+            <small>{move || column.get().applied_words()}</small>
         </th>
     }
 }
@@ -91,8 +90,8 @@ fn Row(view: Signal<MachinesView>, key: Arc<str>) -> impl IntoView {
     }
 }
 
-/// The value of a key on the node in this column. A dash means that the node lacks the key. For a node that is down and
-/// has no value, the cell is empty.
+/// The value of a key on the node in this column. A dash means that the node lacks the key, and "?" that this is
+/// unknown. For a node that is down, the cell is empty.
 #[component]
 fn Value(
     view: Signal<MachinesView>,
@@ -109,7 +108,11 @@ fn Value(
         row.and_then(|row| row.values.get(position)).cloned().unwrap_or_default()
     });
     let column = Memo::new(move |_| {
-        view.read().nodes.get(position).map(|column| (column.node, column.up)).unwrap_or_default()
+        view.read()
+            .nodes
+            .get(position)
+            .map(|column| (column.node, column.up, column.missing_sign()))
+            .unwrap_or_default()
     });
     let node = move || column.get().0;
     let is_up = move || column.get().1;
@@ -123,7 +126,7 @@ fn Value(
             data-down=move || text().is_none().then(|| (!is_up()).to_string())
             title=text
         >
-            <span>{move || text().unwrap_or_else(|| if is_up() { "–" } else { "" }.into())}</span>
+            <span>{move || text().unwrap_or_else(|| column.get().2.into())}</span>
         </td>
     }
 }

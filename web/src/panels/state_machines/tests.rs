@@ -16,7 +16,7 @@ use crate::test_support::{Mounted, attribute, send, settled};
 
 /// Mounts three nodes. The first has a key that the second lacks, and the third is down.
 async fn machines() -> (RwSignal<MachinesView>, Mounted) {
-    let node = |node, up| StateColumn { node, up, applied: 7, behind: false };
+    let node = |node, up| StateColumn { node, up, applied: 7, ..StateColumn::default() };
     let value = |text: Option<&str>, differs| ValueView { value: text.map(Into::into), differs };
     let view = RwSignal::new(MachinesView {
         nodes: vec![node(0, true), node(1, true), node(2, false)],

@@ -238,6 +238,8 @@ impl Witness {
             }
             State::HeartbeatOverdue { node } => self.runs(node) && self.server(node).role.is_none(),
             State::AnswersLost { node, leader } => self.leads(leader) && !self.works(node, leader),
+            // Only a recording loses track of a server.
+            State::Untracked { .. } => false,
             State::Uncommitted { leader } => {
                 self.leads(leader) && self.server(leader).commit < self.server(leader).last.index
             }

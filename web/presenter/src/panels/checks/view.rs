@@ -112,6 +112,7 @@ fn has_lost_commit(world: &World) -> bool {
     let last = world.committed();
     let mut logs = world.machines().iter().map(log_of);
     world.machines().iter().any(|machine| machine.wipes() > 0)
+        && !world.machines().iter().any(|machine| machine.is_untracked())
         && !logs.any(|log| log.holds(last) || log.snapshot_id().index >= last.index)
 }
 

@@ -62,6 +62,10 @@ pub fn health_words(health: Health) -> (&'static str, &'static str, String) {
         Health::Degraded => {
             ("degraded", "Degraded", "the leader can count on a majority, not on every voter")
         }
+        Health::Untracked(node) => {
+            return ("unknown", "Unknown", format!("the page has lost track of {node}"));
+        }
+        Health::UnknownCuts => ("unknown", "Unknown", "a node has not reported which of its links are cut"),
         Health::NoLeader => ("no-leader", "No leader", "an election is under way, or about to begin"),
         Health::TooSlow(slow) => {
             let votes = slow.round_trip.as_millis_f64();
@@ -91,6 +95,15 @@ pub struct NodeRow {
     pub commit: u64,
     /// The last index of the node's log.
     pub log: u64,
+    /// Whether `commit` and `log` are unknown.
+    pub is_untracked: bool,
+}
+
+impl NodeRow {
+    /// Returns the words for one of the node's indexes.
+    pub fn index_words(self, index: u64) -> String {
+        if self.is_untracked { "?".to_owned() } else { text::short_index(index) }
+    }
 }
 
 /// A metric of the last minute.
@@ -232,6 +245,15 @@ fn spark(values: impl Iterator<Item = f64>) -> String {
     points.collect::<Vec<_>>().join(" ")
 }
 
+/// Like [`overview`], but without a verdict on a live cluster whose links are unknown.
+pub fn shown_overview(session: &PageSession) -> Overview {
+    let mut overview = overview(session.analysis());
+    if session.live.has_unknown_cuts(session.run().now()) {
+        overview.health = Health::UnknownCuts;
+    }
+    overview
+}
+
 /// Returns the state of the cluster.
 pub fn overview(analysis: Analysis) -> Overview {
     let world = analysis.world;
@@ -266,7 +288,14 @@ fn node_row(view: &NodeView) -> NodeRow {
         NodeState::Follower => follower(view.member),
         state => state.name(),
     };
-    NodeRow { node: view.node, state, term: view.term, commit: view.commit_index, log: view.last_index }
+    NodeRow {
+        node: view.node,
+        state,
+        term: view.term,
+        commit: view.commit_index,
+        log: view.last_index,
+        is_untracked: view.is_untracked,
+    }
 }
 
 #[cfg(test)]

@@ -165,7 +165,7 @@ fn commit_words(view: &NodeView) -> Option<String> {
         // In a message log, only the messages of a leader show its commit index.
         return (view.commit_index > 0).then(|| tr!("commit {index}", index = view.commit_index));
     }
-    if !view.selected {
+    if !view.selected || view.is_untracked {
         return None;
     }
     match view.state {

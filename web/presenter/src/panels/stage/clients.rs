@@ -97,7 +97,8 @@ fn visitor_view<'a>(moment: &Moment<'a>, position: u32, latest: &'a Client) -> C
         analysis.is_broken() && analysis.request(client).is_some_and(|request| request.flaw.is_some())
     });
     let mut view = client_view(moment, position, wronged.unwrap_or(latest));
-    if !moment.screen.is_free_run() || view.is_wrong {
+    let is_real = analysis.world.record().is_some();
+    if !(moment.screen.is_free_run() || is_real) || view.is_wrong {
         return view;
     }
     // The form does not repeat the result, so it stays here.
@@ -105,6 +106,10 @@ fn visitor_view<'a>(moment: &Moment<'a>, position: u32, latest: &'a Client) -> C
         && let Some(last) = analysis.user_requests().next()
     {
         view.lines = lines(moment, latest, &last.request);
+    }
+    // The entries of a real cluster do not say which of them are the visitor's.
+    if is_real {
+        return view;
     }
     let is_resent = analysis.user_requests().next().is_some_and(|last| analysis.is_resent_write(last.number));
     if is_resent && view.lines.len() < LINES_MAX {

@@ -171,6 +171,9 @@ fn row(analysis: Analysis, machine: &Machine, just_applied: &JustApplied, keys: 
         let note = if machine.boots() > 0 { t!("down") } else { t!("value of a key" => "not reported") };
         return DataRow { note: Some(note), ..DataRow::default() };
     };
+    if machine.is_untracked() {
+        return DataRow { note: Some("?"), ..DataRow::default() };
+    }
     let applied = node.last_applied();
     if applied == Index::ZERO && analysis.world.machines().iter().any(has_data) {
         return DataRow { note: Some(t!("nothing applied yet")), ..DataRow::default() };

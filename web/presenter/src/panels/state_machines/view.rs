@@ -3,9 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Machine, World};
 
 use crate::analysis::Analysis;
+use crate::analysis::data::{differ, has_all_keys};
 use crate::analysis::requests::{Progress, UserRequest};
 use crate::session::PageSession;
 use crate::{text, tr};
@@ -49,12 +51,36 @@ pub struct StateColumn {
     pub applied: u64,
     /// Whether it has applied less than another node.
     pub behind: bool,
+    /// Whether `applied` is unknown, because a recording has lost track of the node.
+    pub is_untracked: bool,
+    /// Whether a real node may have keys that it has not reported.
+    pub has_unknown_keys: bool,
 }
 
 impl StateColumn {
+    /// Returns the index up to which the node has applied its log. `None` while it is down.
+    pub fn applied_words(self) -> Option<String> {
+        let words = if self.is_untracked { "?".to_owned() } else { text::short_index(self.applied) };
+        self.up.then_some(words)
+    }
+
+    /// Returns the sign for a key of which the page has no value.
+    pub fn missing_sign(self) -> &'static str {
+        if !self.up {
+            ""
+        } else if self.has_unknown_keys {
+            "?"
+        } else {
+            "–"
+        }
+    }
+
     /// Describes how much of its log the node has applied.
     pub fn about(self) -> String {
-        let StateColumn { node, up, applied, behind } = self;
+        let StateColumn { node, up, applied, behind, .. } = self;
+        if up && self.is_untracked {
+            return text::live::untracked(NodeId(node));
+        }
         match (up, behind) {
             (false, _) => format!("node-{node} is down: its state machine is gone"),
             (true, false) => format!("node-{node} has applied its log up to {applied}"),
@@ -170,11 +196,13 @@ fn state_view_of(world: &World) -> MachinesView {
                 node: machine.id().0,
                 up: machine.kv().is_some(),
                 applied: applied(machine),
-                behind: machine.kv().is_some() && applied(machine) < most,
+                behind: machine.kv().is_some() && !machine.is_untracked() && applied(machine) < most,
+                is_untracked: machine.is_untracked(),
+                has_unknown_keys: !has_all_keys(world, machine),
             })
             .collect(),
         more_keys: key_count.saturating_sub(KEYS_MAX) as u64,
-        keys: keys.into_iter().take(KEYS_MAX).map(|key| key_row(key, machines, ahead)).collect(),
+        keys: keys.into_iter().take(KEYS_MAX).map(|key| key_row(key, world, ahead)).collect(),
         requests: Vec::new(),
     }
 }
@@ -184,11 +212,10 @@ fn applied(machine: &Machine) -> u64 {
 }
 
 /// Returns each machine's value of a key, compared with that of `ahead`, which has applied most.
-fn key_row(key: &Arc<str>, machines: &[Machine], ahead: Option<&Machine>) -> KeyRow {
-    let expected = ahead.and_then(Machine::kv).and_then(|kv| kv.get(key));
-    let values = machines.iter().map(|machine| {
+fn key_row(key: &Arc<str>, world: &World, ahead: Option<&Machine>) -> KeyRow {
+    let values = world.machines().iter().map(|machine| {
         let value = machine.kv().and_then(|kv| kv.get(key));
-        ValueView { differs: machine.kv().is_some() && value != expected, value }
+        ValueView { differs: ahead.is_some_and(|ahead| differ(world, machine, ahead, key)), value }
     });
     KeyRow { key: key.clone(), values: values.collect() }
 }

@@ -45,7 +45,7 @@ impl PageSession {
             return Err(why);
         }
         if self.run().is_recording() {
-            return self.live.send(msg, &self.player.run, &mut self.outbox).map_err(str::to_owned);
+            return self.live.send(msg, &mut self.outbox).map_err(str::to_owned);
         }
         if self.run().is_by_hand() {
             self.change_by_hand(msg);

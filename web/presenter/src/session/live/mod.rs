@@ -1,14 +1,20 @@
 //! Watches a real cluster while it runs. The session records the events, so that the user can go back in time and
 //! return to the present.
 
+mod cuts;
+mod fresh_views;
 mod requests;
 mod writes;
 
 use std::sync::Arc;
 
+use mini_raft_core::raft::NodeId;
 use mini_raft_core::replay::Reader;
 use mini_raft_core::time::Micros;
+use serde_json::Value;
 
+use self::cuts::Cuts;
+use self::fresh_views::FreshViews;
 use self::requests::Requests;
 use self::writes::CommittedWrites;
 use super::outbox::Outbox;
@@ -60,6 +66,8 @@ struct Feed {
     /// The id of the run that shows these events, once the first ones have arrived.
     run_id: Option<u64>,
     writes: CommittedWrites,
+    cuts: Cuts,
+    fresh_views: FreshViews,
 }
 
 impl LiveCluster {
@@ -91,6 +99,11 @@ impl LiveCluster {
         self.feed.as_ref().is_some_and(|feed| !feed.is_connected)
     }
 
+    /// Whether links that look whole at this moment may be cut, because a node has not reported its cuts.
+    pub fn has_unknown_cuts(&self, at: Micros) -> bool {
+        self.feed.as_ref().is_some_and(|feed| feed.run_id.is_some() && !feed.cuts.are_known_at(at))
+    }
+
     /// The other nodes that were running, each with its address, while the connection is lost. Otherwise none.
     pub(crate) fn other_nodes(&self, run: &ActiveRun) -> Vec<(u32, String)> {
         let Some(feed) = self.feed.as_ref().filter(|feed| !feed.is_connected) else { return Vec::new() };
@@ -120,13 +133,19 @@ impl LiveCluster {
         }
     }
 
-    pub(super) fn update(&mut self, msg: LiveMsg, player: &mut Player) {
+    pub(super) fn update(&mut self, msg: LiveMsg, player: &mut Player, outbox: &mut Outbox) {
         match (msg, &mut self.feed) {
             (LiveMsg::Connect { by, chaos }, feed) => {
                 *feed = Some(Feed::new(by, chaos));
                 player.playback.follows_live = true;
             }
-            (LiveMsg::Lines(lines), Some(feed)) => feed.receive(&lines, player),
+            (LiveMsg::Lines(lines), Some(feed)) => {
+                feed.receive(&lines, player);
+                if feed.is_connected {
+                    outbox.requests.extend(self.requests.poll_statuses(feed));
+                    outbox.wants_fresh_views |= feed.fresh_views.take_due(&feed.reader);
+                }
+            }
             (LiveMsg::Lines(_), None) => {}
             (LiveMsg::Reply(reply), feed) => {
                 self.requests.on_reply(&reply, feed.as_mut(), &mut player.notices)
@@ -135,15 +154,10 @@ impl LiveCluster {
     }
 
     /// Asks the nodes of the watched cluster to do this, or returns why it cannot.
-    pub(super) fn send(
-        &mut self,
-        msg: &ClusterMsg,
-        run: &ActiveRun,
-        outbox: &mut Outbox,
-    ) -> Result<(), &'static str> {
+    pub(super) fn send(&mut self, msg: &ClusterMsg, outbox: &mut Outbox) -> Result<(), &'static str> {
         let feed =
             self.feed.as_mut().filter(|feed| feed.is_connected).ok_or(text::live::NOBODY_TO_ASK.get())?;
-        outbox.requests.extend(self.requests.start(msg, run.world(), feed)?);
+        outbox.requests.extend(self.requests.start(msg, feed)?);
         Ok(())
     }
 
@@ -193,6 +207,8 @@ impl Feed {
             is_beginning: true,
             run_id: None,
             writes: CommittedWrites::default(),
+            cuts: Cuts::default(),
+            fresh_views: FreshViews::default(),
         }
     }
 
@@ -203,6 +219,11 @@ impl Feed {
 
     /// Processes lines of the cluster's event stream. An empty text means that the connection is lost.
     fn receive(&mut self, lines: &str, player: &mut Player) {
+        // A record has a fixed set of nodes, so a new one begins when a node has joined or moved.
+        if self.starts_with_other_nodes(lines) {
+            *self = Feed::new(self.node.clone(), self.chaos);
+            player.playback.follows_live = true;
+        }
         // A refusal may say that a node is unreachable, or lacks a flag. That ends when the node is back.
         let has_reconnected = !self.is_connected && !lines.is_empty();
         if has_reconnected || lines.lines().any(|line| is_event(line, "restart") || is_event(line, "view")) {
@@ -213,13 +234,22 @@ impl Feed {
         let was_empty = self.reader.record().next() == 0;
         let mut error = None;
         for line in lines.lines() {
-            // A line with an impossible event is skipped. The node's next report of its state corrects the picture.
             if let Err(problem) = self.reader.line(line) {
                 error = Some(problem);
+                // Without this line, the node's later ones would give a wrong picture.
+                if let Some(node) = node_of(line) {
+                    self.reader.lose_track_of(node);
+                }
+            }
+            if is_event(line, "crash")
+                && let Some(node) = node_of(line)
+            {
+                self.cuts.on_crash(node);
             }
             self.update_gaps(line);
             self.writes.observe(line, self.reader.record().until());
         }
+        self.cuts.record(&mut self.reader);
         if self.reader.record().next() > EVENTS_MAX + self.reader.record().first() {
             let first = self.reader.record().first() + EVENTS_FORGOTTEN;
             self.reader.record_mut().forget_before(first);
@@ -242,6 +272,14 @@ impl Feed {
                 .notices
                 .refuse_in_english(format!("The page left out an event that a node reported: {error}."));
         }
+    }
+
+    fn starts_with_other_nodes(&self, lines: &str) -> bool {
+        let Some(start) = lines.lines().next().filter(|line| is_event(line, "start")) else { return false };
+        let mut reader = Reader::new();
+        !self.reader.sources().is_empty()
+            && reader.line(start).is_ok()
+            && reader.sources() != self.reader.sources()
     }
 
     /// Updates the list of gaps. After an interruption, the stream begins again with the line `start`.
@@ -280,6 +318,11 @@ impl Feed {
 fn is_event(line: &str, kind: &str) -> bool {
     let Some((_, rest)) = line.split_once(r#""ev":""#) else { return false };
     rest.split('"').next() == Some(kind)
+}
+
+fn node_of(line: &str) -> Option<NodeId> {
+    let event: Value = serde_json::from_str(line).ok()?;
+    event["node"].as_str()?.parse().ok()
 }
 
 /// Adds new events to the timeline while the user looks at the past.

@@ -5,14 +5,13 @@ use std::sync::Arc;
 
 use mini_raft_core::kv::{ClientId, Op, Outcome};
 use mini_raft_core::raft::{Index, NodeId, Term};
-use mini_raft_core::sim::command::LinkTargets;
 use mini_raft_core::sim::event::{ClientError, Event, EventKind};
-use mini_raft_core::sim::{Command, World};
 use mini_raft_core::time::Micros;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Value, json};
 
 use super::Feed;
+use super::cuts::{CutRequest, Directions, LinkChange};
 use crate::msg::{ClusterMsg, ClusterReply, MemberChange, YOU};
 use crate::session::outbox::ClusterRequest;
 use crate::session::player::Notices;
@@ -26,6 +25,7 @@ const PAUSE_MS: u32 = 5_000;
 
 /// The status of a reply if no HTTP response has arrived.
 const NO_RESPONSE: u16 = 0;
+const TEMPORARY_REDIRECT: u16 = 307;
 const FIRST_ERROR_STATUS: u16 = 400;
 const NOT_FOUND: u16 = 404;
 const PRECONDITION_FAILED: u16 = 412;
@@ -42,17 +42,13 @@ pub(super) struct Requests {
 enum RequestEffect {
     /// An operation of a client, and when it started.
     Operation(Op, Micros),
-    /// Cuts or heals links, as these commands would in a simulation.
-    Links(Vec<Command>),
+    /// Cuts or heals links.
+    Links(CutRequest),
+    /// Reads a node's cuts. The user has not asked for it, and is not told if it fails.
+    Status,
     Crash,
     /// Something that the nodes report themselves.
     Reported,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum LinkChange {
-    Cut,
-    Heal,
 }
 
 impl Requests {
@@ -60,12 +56,11 @@ impl Requests {
     pub(super) fn start(
         &mut self,
         msg: &ClusterMsg,
-        world: &World,
         feed: &mut Feed,
     ) -> Result<Vec<ClusterRequest>, &'static str> {
         use RequestEffect::{Crash, Reported};
         Ok(match msg {
-            ClusterMsg::Request { op, to, .. } => vec![self.operation(op, *to, feed)?],
+            ClusterMsg::Request { op, to, once } => vec![self.operation(op, *to, !once, feed)?],
             ClusterMsg::Crash(node) => vec![self.post(to_node(*node, "chaos/crash"), String::new(), Crash)],
             ClusterMsg::Pause(node) => {
                 vec![self.post(
@@ -75,28 +70,32 @@ impl Requests {
                 )]
             }
             ClusterMsg::Isolate(node) => {
-                self.set_links(world, feed, LinkChange::Cut, |from, to| from == *node || to == *node)
+                self.set_links(feed, LinkChange::Cut, |from, to| from == *node || to == *node)?
             }
             ClusterMsg::Rejoin(node) => {
-                self.set_links(world, feed, LinkChange::Heal, |from, to| from == *node || to == *node)
+                self.set_links(feed, LinkChange::Heal, |from, to| from == *node || to == *node)?
             }
             ClusterMsg::Cut { from, to } => {
-                self.set_links(world, feed, LinkChange::Cut, |a, b| (a, b) == (*from, *to))
+                self.set_links(feed, LinkChange::Cut, |a, b| (a, b) == (*from, *to))?
             }
             ClusterMsg::Heal { from, to } => {
-                self.set_links(world, feed, LinkChange::Heal, |a, b| (a, b) == (*from, *to))
+                self.set_links(feed, LinkChange::Heal, |a, b| (a, b) == (*from, *to))?
             }
-            ClusterMsg::HealAll => self.set_links(world, feed, LinkChange::Heal, |_, _| true),
+            ClusterMsg::HealAll => self.set_links(feed, LinkChange::Heal, |_, _| true)?,
             ClusterMsg::CutBoth(a, b) | ClusterMsg::HealBoth(a, b) => {
                 let change =
                     if matches!(msg, ClusterMsg::CutBoth(..)) { LinkChange::Cut } else { LinkChange::Heal };
-                self.set_links(world, feed, change, |from, to| [(*a, *b), (*b, *a)].contains(&(from, to)))
+                self.set_links(feed, change, |from, to| [(*a, *b), (*b, *a)].contains(&(from, to)))?
             }
             ClusterMsg::Partition(side) => {
-                self.set_links(world, feed, LinkChange::Cut, |a, b| side.contains(&a) != side.contains(&b))
+                self.set_links(feed, LinkChange::Cut, |a, b| side.contains(&a) != side.contains(&b))?
             }
             ClusterMsg::TransferTo(node) => {
-                vec![self.post(to_leader("transfer"), json!({ "to": NodeId(*node) }).to_string(), Reported)]
+                vec![self.post(
+                    to_leader(feed, "transfer?forward=true"),
+                    json!({ "to": NodeId(*node) }).to_string(),
+                    Reported,
+                )]
             }
             ClusterMsg::TakeSnapshot(node) => {
                 vec![self.post(to_node(*node, "snapshot"), String::new(), Reported)]
@@ -107,7 +106,11 @@ impl Requests {
                     MemberChange::Learn => "learners",
                     MemberChange::Remove => "remove",
                 };
-                vec![self.post(to_leader("members"), json!({ list: [NodeId(*node)] }).to_string(), Reported)]
+                vec![self.post(
+                    to_leader(feed, "members?forward=true"),
+                    json!({ list: [NodeId(*node)] }).to_string(),
+                    Reported,
+                )]
             }
             // All other actions have been refused before.
             _ => Vec::new(),
@@ -132,44 +135,63 @@ impl Requests {
                 let at = if reply.status == NO_RESPONSE { feed.now() } else { since + Micros(reply.took_us) };
                 add_own_event(feed, at, EventKind::Return { client, request, op, result, served_by });
             }
+            Some(RequestEffect::Status) => {
+                let Some(feed) = feed else { return };
+                feed.cuts.on_status(reply.number, &reply.text);
+            }
             // A node that crashes cannot answer.
             Some(RequestEffect::Crash) if reply.status == GATEWAY_TIMEOUT => {}
             _ if reply.status >= FIRST_ERROR_STATUS => notices.refuse_in_english(detail_of(&reply.text)),
-            Some(RequestEffect::Links(commands)) if reply.status != NO_RESPONSE => {
+            Some(RequestEffect::Links(request)) if reply.status != NO_RESPONSE => {
                 let Some(feed) = feed else { return };
-                show_links(feed, commands);
+                feed.cuts.on_confirmed(request);
             }
             _ => {}
         }
     }
 
-    /// Cuts or heals these directions of links. The sending node of each direction does it.
-    fn set_links(
-        &mut self,
-        world: &World,
-        feed: &mut Feed,
-        change: LinkChange,
-        is_meant: impl Fn(u32, u32) -> bool,
-    ) -> Vec<ClusterRequest> {
-        let nodes = world.machines().len() as u32;
+    /// Returns a request for the status of each node whose cuts are due to be read.
+    pub(super) fn poll_statuses(&mut self, feed: &mut Feed) -> Vec<ClusterRequest> {
+        let now = feed.reader.record().until();
         let mut requests = Vec::new();
-        for from in 0..nodes {
-            let peers: Vec<u32> = (0..nodes).filter(|to| *to != from && is_meant(from, *to)).collect();
-            if peers.is_empty() {
-                continue;
-            }
-            let names: Vec<NodeId> = peers.iter().copied().map(NodeId).collect();
-            let body = json!({ "peers": names, "direction": "out" }).to_string();
-            let path = to_node(from, if change == LinkChange::Cut { "chaos/cut" } else { "chaos/heal" });
-            let commands = peers.into_iter().map(|to| link_command(from, to, change)).collect();
-            // The cuts of a node end with its process, so there is nothing to ask of it.
-            if change == LinkChange::Heal && has_ended(world, NodeId(from)) {
-                show_links(feed, commands);
-            } else {
-                requests.push(self.post(path, body, RequestEffect::Links(commands)));
-            }
+        for node in feed.cuts.due(feed.reader.world(), now) {
+            let number = self.register(RequestEffect::Status);
+            feed.cuts.on_poll(node, number, now);
+            let path = to_node(node.0, "status");
+            requests.push(ClusterRequest {
+                number,
+                method: "GET",
+                path,
+                body: String::new(),
+                expected: None,
+            });
         }
         requests
+    }
+
+    /// Cuts or heals these directions of links.
+    fn set_links(
+        &mut self,
+        feed: &Feed,
+        change: LinkChange,
+        is_meant: impl Fn(u32, u32) -> bool,
+    ) -> Result<Vec<ClusterRequest>, &'static str> {
+        let plan = feed.cuts.plan(feed.reader.world(), change, &is_meant);
+        if plan.is_empty() && change == LinkChange::Cut {
+            return Err(text::live::NOBODY_TO_CUT.get());
+        }
+        Ok(plan.into_iter().map(|request| self.post_cut(request)).collect())
+    }
+
+    fn post_cut(&mut self, request: CutRequest) -> ClusterRequest {
+        let (what, direction) = match request.directions {
+            Directions { outgoing: true, incoming: true } => ("chaos/cut", "both"),
+            Directions { outgoing: true, incoming: false } => ("chaos/cut", "out"),
+            Directions { outgoing: false, incoming: true } => ("chaos/cut", "in"),
+            Directions { outgoing: false, incoming: false } => ("chaos/heal", "both"),
+        };
+        let body = json!({ "peers": request.peers, "direction": direction }).to_string();
+        self.post(to_node(request.node.0, what), body, RequestEffect::Links(request))
     }
 
     fn post(&mut self, path: String, body: String, effect: RequestEffect) -> ClusterRequest {
@@ -181,6 +203,7 @@ impl Requests {
         &mut self,
         op: &Op,
         to: Option<u32>,
+        forwards: bool,
         feed: &mut Feed,
     ) -> Result<ClusterRequest, &'static str> {
         // Browsers remove `.` and `..` from the path of a URL.
@@ -194,8 +217,8 @@ impl Requests {
             Op::Set { .. } => ("PUT", None),
             Op::Cas { expected, .. } => ("PUT", Some(expected.as_deref().unwrap_or_default().to_owned())),
         };
-        let node = to.map(|node| format!("cluster/node-{node}/")).unwrap_or_default();
-        let path = format!("v1/{node}kv/{}?forward=true", encoded(op.key()));
+        let what = format!("kv/{}?forward={forwards}", encoded(op.key()));
+        let path = to.map_or_else(|| to_leader(feed, &what), |node| to_node(node, &what));
         let body = op.value().map(ToString::to_string).unwrap_or_default();
         let at = feed.now();
         let number = self.register(RequestEffect::Operation(op.clone(), at));
@@ -213,30 +236,6 @@ impl Requests {
     }
 }
 
-/// Whether the page has seen this node run, and then end.
-fn has_ended(world: &World, node: NodeId) -> bool {
-    world.machine(node).is_some_and(|machine| machine.boots() > 0 && machine.node().is_none())
-}
-
-/// Records that these links are now cut or healed.
-fn show_links(feed: &mut Feed, commands: Vec<Command>) {
-    let now = feed.now();
-    for command in commands {
-        add_own_event(feed, now, EventKind::Fault(command));
-    }
-}
-
-/// Returns the command that cuts or heals one direction of a link in a simulation.
-fn link_command(from: u32, to: u32, change: LinkChange) -> Command {
-    let from = NodeId(from).into();
-    let to = NodeId(to).into();
-    if change == LinkChange::Cut {
-        Command::Cut { from, to, both: false }
-    } else {
-        Command::Heal { link: Some(LinkTargets { from, to, both: false }) }
-    }
-}
-
 /// Turns the HTTP response to an operation into its result. After an error, the result is unknown unless the node says
 /// that it has not applied the operation.
 fn result_of(op: &Op, reply: &ClusterReply) -> Result<Outcome, ClientError> {
@@ -246,6 +245,8 @@ fn result_of(op: &Op, reply: &ClusterReply) -> Result<Outcome, ClientError> {
             Err(ClientError::Unknown)
         }
         (200..300, Op::Get { .. }) => Ok(Outcome::Value(Some(Arc::from(reply.text.as_str())))),
+        // A node that is asked only once does not forward the request to the leader.
+        (TEMPORARY_REDIRECT, _) => Err(ClientError::Rejected),
         (NOT_FOUND, Op::Get { .. }) => Ok(Outcome::Value(None)),
         (NOT_FOUND, Op::Delete { .. }) => Ok(Outcome::Done),
         (PRECONDITION_FAILED, _) => Ok(Outcome::Swapped(false)),
@@ -268,9 +269,12 @@ fn to_node(node: u32, what: &str) -> String {
     format!("v1/cluster/node-{node}/{what}")
 }
 
-/// Returns the path of a request that only the leader can carry out. Other nodes forward it.
-fn to_leader(what: &str) -> String {
-    format!("v1/{what}?forward=true")
+/// Returns the path of a request to the leader. While there is none, it goes to the node that serves the page.
+fn to_leader(feed: &Feed, what: &str) -> String {
+    match feed.reader.world().leader() {
+        Some(leader) => to_node(leader.0, what),
+        None => format!("v1/{what}"),
+    }
 }
 
 /// Returns the explanation in an error response, or the whole response if it does not come from a node.

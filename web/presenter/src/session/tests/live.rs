@@ -4,15 +4,41 @@ use super::recordings::recording;
 use super::*;
 use crate::cluster_view::run_source::RunSource;
 use crate::msg::{BreakCondition, Breakpoint, ClusterMsg, ClusterReply, LibraryMsg, LiveMsg, PlaybackMsg};
+use crate::panels::stage::scene::scene;
 use crate::session::live::GAP_MIN;
 
-fn watched(chaos: bool) -> PageSession {
+/// Watches [`recording`] to its end, where node-1 is down and node-2 leads. The first polls wait in the outbox.
+pub(super) fn connected(chaos: bool) -> PageSession {
     let mut session = session();
     session.update(LiveMsg::Connect { by: "node-0".to_owned(), chaos });
     session.update(LiveMsg::Lines(recording()));
     session.update(LiveMsg::Lines(r#"{"t_us":1500000,"ev":"now"}"#.to_owned()));
     session.update(PlaybackMsg::SkipAhead);
     session
+}
+
+pub(super) fn watched(chaos: bool) -> PageSession {
+    let mut session = connected(chaos);
+    session.outbox.requests.clear();
+    session
+}
+
+/// Lets the feed bring these lines and then a quiet second, and goes to the present.
+pub(super) fn pass_second(session: &mut PageSession, lines: &[&str]) {
+    for line in lines {
+        session.update(LiveMsg::Lines((*line).to_owned()));
+    }
+    for _ in 0..2 {
+        let t_us = session.world().record().expect("a cluster").until().0 + 500_000;
+        session.update(LiveMsg::Lines(format!(r#"{{"t_us":{t_us},"ev":"now"}}"#)));
+    }
+    session.update(PlaybackMsg::SkipAhead);
+}
+
+pub(super) fn reply(session: &mut PageSession, request: &ClusterRequest, status: u16, text: &str) {
+    let reply =
+        ClusterReply { number: request.number, status, text: text.to_owned(), ..ClusterReply::default() };
+    session.update(LiveMsg::Reply(reply));
 }
 
 fn leader(session: &PageSession) -> Option<u32> {
@@ -68,48 +94,56 @@ fn at_a_break_point_the_page_is_in_the_past_of_the_cluster() {
 }
 
 #[test]
-fn actions_become_requests_to_the_nodes() {
+fn faults_are_refused_without_chaos() {
     let mut session = watched(false);
     session.update(ClusterMsg::Crash(2));
     assert_eq!(session.refusal(), Some(text::live::NO_CHAOS.get()));
     assert_eq!(std::mem::take(&mut session.outbox.requests), []);
+}
 
-    let mut session = watched(true);
-    session.update(ClusterMsg::Isolate(2));
-    let requests = std::mem::take(&mut session.outbox.requests);
-    let bodies = [r#"["node-2"]"#, r#"["node-2"]"#, r#"["node-0","node-1"]"#];
-    for (node, (request, peers)) in requests.iter().zip(bodies).enumerate() {
-        assert_eq!(request.path, format!("v1/cluster/node-{node}/chaos/cut"));
-        assert_eq!(request.body, format!(r#"{{"direction":"out","peers":{peers}}}"#));
-    }
-    assert_eq!(requests.len(), 3);
-    // A cut link is shown once its node has confirmed the cut.
-    let number = requests[2].number;
-    session.update(LiveMsg::Reply(ClusterReply { number, status: 204, ..ClusterReply::default() }));
-    session.update(LiveMsg::Lines(r#"{"t_us":2500000,"ev":"now"}"#.to_owned()));
-    session.update(PlaybackMsg::SkipAhead);
-    let cuts = session.world().network().links().filter(|(_, _, link)| link.cut);
-    assert_eq!(cuts.map(|(from, to, _)| (from.0, to.0)).collect::<Vec<_>>(), [(2, 0), (2, 1)]);
+fn send(session: &mut PageSession, msg: ClusterMsg) -> ClusterRequest {
+    session.update(msg);
+    session.outbox.requests.pop().expect("a request")
+}
+
+fn get(to: Option<u32>, once: bool) -> ClusterMsg {
+    ClusterMsg::Request { op: Op::Get { key: "k".into() }, to, once }
 }
 
 #[test]
-fn a_partition_only_cuts_so_that_earlier_groups_stay_apart() {
-    let mut session = watched(true);
-    session.update(ClusterMsg::Partition(vec![0]));
-    let requests: Vec<_> = std::mem::take(&mut session.outbox.requests)
-        .into_iter()
-        .map(|request| (request.path, request.body))
-        .collect();
-    let request = |node: u32, what: &str, peers: &str| {
-        let body = format!(r#"{{"direction":"out","peers":[{peers}]}}"#);
-        (format!("v1/cluster/node-{node}/chaos/{what}"), body)
-    };
-    let expected = [
-        request(0, "cut", r#""node-1","node-2""#),
-        request(1, "cut", r#""node-0""#),
-        request(2, "cut", r#""node-0""#),
-    ];
-    assert_eq!(requests, expected);
+fn a_request_for_the_leader_goes_to_the_leader_while_there_is_one() {
+    let mut session = watched(false);
+    for (msg, path) in [
+        (get(None, false), "kv/k"),
+        (ClusterMsg::TransferTo(0), "transfer"),
+        (ClusterMsg::Member { node: 1, change: MemberChange::Remove }, "members"),
+    ] {
+        assert_eq!(send(&mut session, msg).path, format!("v1/cluster/node-2/{path}?forward=true"));
+    }
+    pass_second(&mut session, &[r#"{"t_us":0,"ev":"crash","node":"node-2","term":2}"#]);
+    assert_eq!(send(&mut session, get(None, false)).path, "v1/kv/k?forward=true");
+}
+
+#[test]
+fn a_follower_that_is_asked_once_refuses_and_the_result_stays_on_the_stage() {
+    let mut session = watched(false);
+    let request = send(&mut session, get(Some(0), true));
+    assert_eq!(request.path, "v1/cluster/node-0/kv/k?forward=false");
+    reply(&mut session, &request, 307, "");
+    for _ in 0..10 {
+        pass_second(&mut session, &[]);
+    }
+    assert_eq!(scene(&session).clients[0].lines[1].0, "refused");
+}
+
+#[test]
+fn the_page_begins_again_when_a_node_has_joined() {
+    let mut session = watched(false);
+    let lines = recording().replace(r#""nodes":["#, r#""nodes":[{"id":"node-3","url":"http://d"},"#);
+    session.update(LiveMsg::Lines(lines));
+    assert_eq!(session.world().machines().len(), 4);
+    assert_eq!(session.source(), RunSource::Live { chaos: false, now: true });
+    assert_eq!(session.refusal(), None);
 }
 
 /// The events of an interruption are unknown, and the record has a gap instead.

@@ -36,7 +36,7 @@ pub(super) fn recording() -> String {
     lines.join("\n") + "\n"
 }
 
-fn open(text: String) -> PageSession {
+pub(super) fn open(text: String) -> PageSession {
     let mut session = session();
     session.update(Msg::OpenFile { name: "run.jsonl".to_owned(), text });
     while session.loader.is_reading() {

@@ -263,6 +263,7 @@ fn entry_on_nodes(world: &World, index: Index, id: Option<EntryId>) -> Section {
     let mut fields = Vec::new();
     for machine in world.machines() {
         let value = match replica(world, machine, index, id) {
+            _ if machine.is_untracked() => "?",
             Replica::Missing => "not there",
             Replica::Another(term) => &format!("another entry, of term {term}"),
             Replica::Uncertain(term) => &format!("an entry of term {term}"),

@@ -19,6 +19,9 @@ const KEYS_MAX: usize = 8;
 pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<InspectorView> {
     let world = analysis.world;
     let machine = world.machine(id)?;
+    if machine.is_untracked() {
+        return Some(InspectorView { heading: text::live::untracked(id), ..InspectorView::default() });
+    }
     let mut view = InspectorView { why: why(analysis, past, machine), ..InspectorView::default() };
     if let Some(lost) = analysis.lost_leadership(machine) {
         let is_explained = view.why.as_ref().is_some_and(|why| why.event == Some(lost.event.seq));
@@ -156,6 +159,7 @@ fn state_machine_section(machine: &Machine) -> Section {
         .map(|(key, value)| FieldView { is_key: true, ..FieldView::new(&**key, format!("“{value}”")) })
         .collect();
     match kv.map_or(0, |kv| kv.len()) {
+        _ if machine.needs_view() => fields.push(FieldView::new("keys from its snapshot", "?")),
         0 => fields.push(FieldView::new("no keys", "")),
         keys if keys > KEYS_MAX => fields.push(FieldView::new("more keys", keys - KEYS_MAX)),
         _ => {}

@@ -154,7 +154,7 @@ fn check_lessons(session: &PageSession) {
 }
 
 /// Builds the views of the panels, none of which may panic.
-fn draw_panels(session: &mut PageSession) {
+pub(super) fn draw_panels(session: &mut PageSession) {
     session.arrange(0.0, &|| Movement::Jump);
     session.player.place_messages();
     session.hear();
