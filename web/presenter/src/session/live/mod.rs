@@ -262,7 +262,7 @@ impl Feed {
             play_recording(text::live::NAME.to_owned(), about, Micros::MAX, record, player);
             player.playback.follows_live = follows;
             self.run_id = Some(player.run.id());
-        } else if player.run.is_recording() {
+        } else if self.run_id.is_some() {
             player.run.edit(|branches, _| branches.timeline_mut().follow(&record));
             extend_timeline(player);
             self.begin_where_all_are_seen(&mut player.run);

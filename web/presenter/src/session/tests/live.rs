@@ -140,7 +140,11 @@ fn a_follower_that_is_asked_once_refuses_and_the_result_stays_on_the_stage() {
 fn the_page_begins_again_when_a_node_has_joined() {
     let mut session = watched(false);
     let lines = recording().replace(r#""nodes":["#, r#""nodes":[{"id":"node-3","url":"http://d"},"#);
-    session.update(LiveMsg::Lines(lines));
+    // The first message of a real stream has no events yet.
+    let (start, events) = lines.split_once('\n').expect("several lines");
+    session.update(LiveMsg::Lines(start.to_owned()));
+    assert_eq!(session.world().record().expect("a cluster").nodes(), 3, "the old run keeps its record");
+    session.update(LiveMsg::Lines(events.to_owned()));
     assert_eq!(session.world().machines().len(), 4);
     assert_eq!(session.source(), RunSource::Live { chaos: false, now: true });
     assert_eq!(session.refusal(), None);
