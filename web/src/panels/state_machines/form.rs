@@ -8,7 +8,7 @@ use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::panels::experiment::view::{CITIES, next_city};
 use mini_raft_presenter::panels::state_machines::form::Operation;
 use mini_raft_presenter::panels::state_machines::view::MachinesView;
-use mini_raft_presenter::session::{Feature, RunKind};
+use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 use web_sys::SubmitEvent;
 
@@ -68,7 +68,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
         dispatcher.send(ClusterMsg::Request {
             op: operation.get_untracked().with(key, value, expected),
             to: if has_options() { to.get_untracked() } else { None },
-            once: once.get_untracked() && has_options(),
+            once: once.get_untracked() && shared.has(Feature::Once),
         });
     };
     let takes_value = move || operation.get().takes_value();
@@ -130,7 +130,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                 <label
                     class="request-once"
                     title=t!("No other node is asked if this one refuses, or does not answer")
-                    hidden=move || shared.screen.get().run == RunKind::ByHand
+                    hidden=move || !shared.has(Feature::Once)
                 >
                     <input
                         type="checkbox"

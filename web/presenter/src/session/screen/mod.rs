@@ -125,6 +125,8 @@ pub enum Feature {
     /// The data stands above the laboratory's tabs, because the text around a frame may refer to it.
     DataAboveTabs,
     RequestForm,
+    /// The form's box *once*. A lecture lacks it after *Let it run* too, so that *Send* does not move.
+    Once,
     /// The findings of a message log, in place of the laboratory's tabs, and the legend of what it proves.
     Findings,
     SplitButton,
@@ -179,7 +181,10 @@ impl Screen {
                 is_free && !self.is_figure
             }
             Feature::ConflictSigns => !is_learn && !is_log,
-            Feature::CutHint => self.leads == Leads::Visitor && !is_embedded && !is_log,
+            Feature::CutHint => {
+                let is_free = self.leads == Leads::Visitor || (self.leads == Leads::Lecture && !is_by_hand);
+                is_free && !is_embedded && !is_log
+            }
             Feature::WhatIfTools => {
                 self.parts.has(Part::WhatIf) && (is_whole_page || self.view != PageView::Laboratory)
             }
@@ -195,6 +200,9 @@ impl Screen {
             Feature::DataAboveTabs => has_all_panels && is_embedded,
             Feature::RequestForm => {
                 !is_log && self.has(if has_all_panels { Feature::SidePanel } else { Feature::Column })
+            }
+            Feature::Once => {
+                self.parts.has(Part::RequestOptions) && !is_by_hand && !self.has(Feature::LectureTools)
             }
             Feature::Findings => is_log,
             Feature::Moves => is_by_hand && !has_all_panels,
