@@ -124,6 +124,9 @@ impl Chance {
 
 /// Builds the content of these overlays for a world.
 pub fn what_if_view(world: &World, overlays: Overlays) -> WhatIfView {
+    // An unknown log looks empty, which would give false verdicts on the other servers too.
+    let has_unknown_log = world.machines().iter().any(Machine::is_untracked);
+    let overlays = if has_unknown_log { Overlays::default() } else { overlays };
     let nodes = world.machines().iter().map(|machine| NodeNote {
         chance: overlays.shows(Overlay::Elections).then(|| chance(world, machine)),
         loss: overlays.shows(Overlay::Crashes).then(|| loss_note(machine)),

@@ -9,6 +9,7 @@ use super::*;
 use crate::analysis::health::Health;
 use crate::panels::logs::view::log_view;
 use crate::panels::state_machines::view::state_view;
+use crate::panels::what_if::view::{NodeNote, Overlays, what_if_view};
 
 const DEEP_TRUNCATION: &str = r#"{"t_us":0,"ev":"truncate","node":"node-0","term":2,"from":2}"#;
 const UNREADABLE: &str = r#"{"t_us":0,"ev":"truncate","node":"node-0","term":2}"#;
@@ -44,6 +45,8 @@ fn assert_untracked(session: &mut PageSession) {
     assert_eq!(log_view(session, 10).rows[0].snapshot_words(), "?");
     let column = state_view(session).nodes[0];
     assert_eq!((column.missing_sign(), column.behind), ("?", false));
+    let what_if = what_if_view(session.world(), Overlays::of_letters("VFX"));
+    assert!(what_if.safe.is_empty() && what_if.nodes.iter().all(|note| *note == NodeNote::default()));
     session.update(SelectionMsg::Select(Selection::Node(0)));
     draw_panels(session);
 }
