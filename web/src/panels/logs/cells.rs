@@ -78,7 +78,7 @@ fn key_origin(columns: &[Column], before: &[(Key, Column)]) -> Option<u64> {
         if indexes.contains(&column.first) {
             return Some(column.first.wrapping_sub(distance));
         }
-        first_distance.get_or_insert(distance);
+        first_distance = first_distance.or(Some(distance));
     }
     Some(indexes.first()?.wrapping_sub(first_distance?))
 }
