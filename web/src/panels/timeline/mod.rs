@@ -47,7 +47,7 @@ pub fn Timeline() -> impl IntoView {
             data-end-us=move || view.read().end_us
         >
             <Show when=move || shared.shows(Part::Laboratory)><InEnglish><Branches view/></InEnglish></Show>
-            <div>
+            <div class="time-strip">
                 <Track state/>
                 <div class="time-branches">
                     <For each=other_branches key=Clone::clone let:branch><Bar state branch/></For>
