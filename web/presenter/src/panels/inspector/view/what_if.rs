@@ -18,8 +18,9 @@ const UP_TO_DATE: Clause = Clause { section: "§5.4.1", rule: text::vote::RULE }
 
 /// Answers whether this node could win an election now.
 pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
-    let answer =
-        text::sentences([what_if::ballot(&ballot(world, machine)), what_if::once_back(world, machine)]);
+    let answer = why_unknown(world).unwrap_or_else(|| {
+        text::sentences([what_if::ballot(&ballot(world, machine)), what_if::once_back(world, machine)])
+    });
     Why::new(what_if::could_win(machine.id()), answer, UP_TO_DATE)
 }
 
@@ -31,10 +32,18 @@ pub(super) fn would_lose(world: &World, machine: &Machine) -> Why {
 
 /// Answers whether this entry of a node's log can still be lost.
 pub(super) fn can_be_lost(world: &World, node: NodeId, id: EntryId) -> Why {
-    let answer = if ruled_out_by(world, id).is_some() {
+    let answer = if let Some(why) = why_unknown(world) {
+        why
+    } else if ruled_out_by(world, id).is_some() {
         "Yes: nothing can save it, whichever server is elected.".to_owned()
     } else {
         text::entry::risk(&fate(world, node, id))
     };
     Why::new(format!("Could entry {} still be lost?", id.index), answer, STAYS)
+}
+
+/// Says why there is no answer to a question that depends on all logs.
+fn why_unknown(world: &World) -> Option<String> {
+    let untracked = world.machines().iter().find(|machine| machine.is_untracked())?;
+    Some(format!("That is unknown, because the page has lost track of the log of {}.", untracked.id()))
 }
