@@ -273,13 +273,12 @@ fn stuck(witness: &Witness, stuck: &Stuck) -> bool {
     let votes = |id| Some(likely_votes(witness, id)).filter(|votes| !votes.is_empty());
     let granted =
         |votes: Vec<(NodeId, LikelyVote)>| votes.iter().filter(|it| it.1 == LikelyVote::Granted).count();
-    let mut open_links = witness.links.iter().filter(|(link, _)| !witness.cuts.contains(link));
     stuck.best.as_ref().map(|best| best.granted().len()) == witness.ids().filter_map(votes).map(granted).max()
         && stuck.best.as_ref().is_none_or(|best| ballot(witness, best))
         && stuck.down == witness.those(|it| it.is_down && !it.is_wiped)
         && stuck.paused == witness.those(|it| it.is_paused && !it.is_wiped)
         && stuck.lost_disks == witness.those(|it| it.is_wiped)
         && stuck.has_cuts != witness.cuts.is_empty()
-        && stuck.has_total_loss == open_links.any(|(_, link)| link.loss >= 1.0)
+        && stuck.has_total_loss == witness.links.values().any(|link| link.loss >= 1.0)
         && stuck.is_final == witness.has_too_few_disks()
 }
