@@ -83,11 +83,12 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         provide_context(connection);
         provide_context(run);
         provide_context(LanguageChoice::new(run, dispatcher));
-        provide_context(SharedViews::new(run, prefs));
         let tapped = browser::server_tapped_while_loading();
         // The loading screen has played a recording of the run's beginning. The run goes on from there.
         let played_ms = browser::end_loading();
         run.update(|session| session.catch_up_with_animation(played_ms));
+        // Some of these views read the session at once, so it must have caught up.
+        provide_context(SharedViews::new(run, prefs));
         let announcement = RwSignal::new(String::new());
         frame_loop::start(run, dispatcher, prefs, connection, announcement);
         if let Some(node) = tapped {
