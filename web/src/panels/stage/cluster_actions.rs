@@ -99,7 +99,7 @@ pub fn CutHint() -> impl IntoView {
             t!("Click a link between two servers to cut it.")
         }
     };
-    let is_possible = Memo::new(move |_| may_split(shared));
+    let is_possible = Memo::new(move |_| may_split(shared) && shared.stage.read().nodes.len() > 1);
     view! { <p class="cut-hint">{move || is_possible.get().then(words)}</p> }
 }
 
