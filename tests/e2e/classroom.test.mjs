@@ -163,6 +163,25 @@ pageTest("A lecture that runs keeps its bar in one row on a small projector", { 
   assert.deepEqual(await button(page, "Undo").boundingBox(), before);
 });
 
+pageTest("A move and its notice leave a phone's logs in place", { ...PHONE, ...VISITOR, fragment: "#s=paper_figure8_e&t=118000" }, async ({ page }) => {
+  const row = page.locator(".log-row").nth(3);
+  const before = await row.boundingBox();
+  await row.locator(".place button").last().tap();
+  await page.locator(".notice").getByText("This move replaces the later ones.").waitFor();
+  const after = await row.boundingBox();
+  assert.ok(Math.abs(after.y - before.y) < before.height / 4, `from ${before.y} to ${after.y}`);
+});
+
+pageTest("A double click on Next does not play the task that follows", { ...LAPTOP, ...VISITOR, fragment: "#lesson=5.5" }, async ({ page }) => {
+  await button(page, "Back").click();
+  await button(page, "Next").click();
+  await button(page, "Play the run").waitFor();
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  await frame(page);
+  assert.equal(await page.locator("[data-clock]").getAttribute("data-playing"), "false");
+});
+
 pageTest("Logs and Data are there before the first entry", { ...LAPTOP, ...VISITOR }, async ({ page }) => {
   assert.equal(await page.locator("[data-log]").count(), 0);
   for (const name of ["Logs", "Data"]) assert.ok(await isInSight(page.getByRole("columnheader", { name })), name);

@@ -232,9 +232,11 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
     let kind = Memo::new(move |_| view.read().button.kind);
     let name = Memo::new(move |_| view.read().button.name.clone());
     let press = move |event: MouseEvent| {
-        // The second half of a double click must neither answer a question with nothing, nor skip its verdict.
-        if event.detail() > 1 && view.with_untracked(|view| view.question.is_some() || view.answer.is_some())
-        {
+        // The second half of a double click must not answer a question with nothing, skip its verdict, or play the run of
+        // a task that the student has not read.
+        let is_question = view.with_untracked(|view| view.question.is_some() || view.answer.is_some());
+        let plays_task = untrack(|| is_task(view) && kind.get() == ButtonKind::Play);
+        if event.detail() > 1 && (is_question || plays_task) {
             event.prevent_default();
             return;
         }
