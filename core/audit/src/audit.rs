@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use mini_raft_sim::text::from_utf8;
 
-use crate::clock::Clock;
+use crate::clock::{Clock, TimedLine};
 use crate::coverage::Coverage;
 use crate::history::{EventKind, History};
 use crate::message::Message;
@@ -132,7 +132,7 @@ impl Audit {
         if !self.has_header() {
             return Err(ReadError::at(1, "the log is empty"));
         }
-        if let Some(line) = self.clock.restart_before(self.now.line + 1) {
+        if let Some(line) = self.clock.possible_restart() {
             self.judge.verdicts.clock_restarted(line);
         }
         for (gap, line, names) in self.seen.gaps() {
@@ -200,6 +200,7 @@ impl Audit {
         }
         let Some((line, problem)) = reason else { return Ok(()) };
         self.guesses.add_to(&mut self.mapping);
+        self.seen.check_omitted(&self.mapping)?;
         let choices = self.guesses.choices();
         let mapping = self.mapping.to_json(None);
         let fill =
@@ -380,12 +381,29 @@ impl Audit {
             }
             _ => return,
         };
-        if cause.is_some_and(|message| self.clock.is_straggler(t_us, messages[message].at.line)) {
-            return;
-        }
-        self.clock.observe(self.now.line, t_us, node, self.judge.has_delivered_answer);
-        if let Some(line) = self.clock.restart_before(self.now.line) {
+        let event = TimedLine {
+            line: self.now.line,
+            t_us,
+            node,
+            cause: cause.map(|message| messages[message].at.line),
+            may_begin_run: self.may_begin_run(kind),
+            is_under_way: self.judge.has_delivered_answer,
+        };
+        self.clock.observe(&event);
+        if let Some(line) = self.clock.confirmed_restart() {
             self.judge.verdicts.clock_restarted(line);
+        }
+    }
+
+    /// Returns whether a server with an empty log asks for votes in a term that a leader has reached already.
+    fn may_begin_run(&self, kind: EventKind) -> bool {
+        let EventKind::Send(message) = kind else { return false };
+        match self.judge.messages[message].message {
+            Message::RequestVote(vote) | Message::PreVote(vote) => {
+                let logs = &self.judge.leader_logs;
+                logs.last_led_term() >= Some(vote.term) && !logs.is_entry(vote.last_log)
+            }
+            _ => false,
         }
     }
 

@@ -3,7 +3,7 @@
 //! A log may also lack them because its program does not have them yet. So a refusal needs a *suspect*: something
 //! unread that can be what is missing.
 
-use crate::message::Message;
+use crate::message::{Append, Message};
 use crate::read::{BLANK, Decoded, Mapping, ReadError, printable};
 use crate::rules::{Gap, Judge, Leniency};
 
@@ -18,8 +18,8 @@ pub(crate) struct Coverage {
     has_raft: bool,
     has_votes: bool,
     has_entries: bool,
-    /// The line of the first AppendEntries.
-    first_append: Option<u64>,
+    /// The first AppendEntries, and its line.
+    first_append: Option<(u64, Append)>,
     /// The first unknown type, the first that resembles Raft, and the first that seems to bring entries.
     unknown_type: Option<Suspect>,
     raft_like_type: Option<Suspect>,
@@ -30,6 +30,10 @@ pub(crate) struct Coverage {
     /// The unread fields that may hold an entry, and whether a request has named an entry that only they explain.
     payload: Option<Suspect>,
     needs_payload: bool,
+    /// The last AppendEntries, with the values of those fields.
+    last_append: Option<(Append, Vec<String>)>,
+    /// Whether a leader keeps these values while its log grows, as it would its address. `None` until that shows.
+    is_payload_constant: Option<bool>,
 }
 
 impl Coverage {
@@ -45,8 +49,11 @@ impl Coverage {
             }
             Message::PreVote(_) => self.has_votes |= decoded.details.is_vague,
             Message::AppendEntries(append) => {
-                self.first_append.get_or_insert(line);
+                self.first_append.get_or_insert((line, append));
                 self.has_entries |= append.entries() > 0;
+                if !self.has_entries {
+                    self.compare_payload(append, decoded);
+                }
                 names_entry = logs.is_entry(append.prev_log) || append.leader_commit > logs.origin().max(0);
             }
             _ => {}
@@ -64,7 +71,21 @@ impl Coverage {
 
     /// Returns whether the servers have entries that only unread fields explain. A later readable entry ends that.
     pub(crate) fn hides_entries(&self) -> bool {
-        self.needs_payload && !self.has_entries
+        self.needs_payload && !self.has_entries && self.is_payload_constant != Some(true)
+    }
+
+    fn compare_payload(&mut self, append: Append, decoded: &Decoded<'_>) {
+        let values: Vec<String> = decoded.payload_values.iter().map(ToString::to_string).collect();
+        if let Some((last, last_values)) = &self.last_append
+            && last.term == append.term
+        {
+            if *last_values != values {
+                self.is_payload_constant = Some(false);
+            } else if *last != append && !values.is_empty() {
+                self.is_payload_constant.get_or_insert(true);
+            }
+        }
+        self.last_append = Some((append, values));
     }
 
     fn observe_unknown(&mut self, line: u64, name: &str, decoded: &Decoded<'_>) {
@@ -72,6 +93,8 @@ impl Coverage {
         self.unknown_type.get_or_insert_with(suspect);
         if decoded.resembles_raft {
             self.raft_like_type.get_or_insert_with(suspect);
+            // This request may bring the entries, whatever the heartbeats hold.
+            self.is_payload_constant = Some(false);
             if decoded.gaps.iter().any(|(gap, _)| *gap == Gap::HiddenLog) {
                 self.type_with_entries.get_or_insert_with(suspect);
             }
@@ -93,7 +116,7 @@ impl Coverage {
             && !self.has_entries
         {
             let gap =
-                if self.needs_payload { Gap::AssumedZero } else { Gap::Lenient(Leniency::PossibleEntry) };
+                if self.hides_entries() { Gap::AssumedZero } else { Gap::Lenient(Leniency::PossibleEntry) };
             judge.verdicts.gap(gap, *line, names);
         }
     }
@@ -129,9 +152,12 @@ impl Coverage {
         if let Some(suspect) = &self.unlisted_in_vote {
             return Err(ask_for_server(suspect, "RequestVote"));
         }
+        let Some((first_line, first)) = self.first_append else { return Ok(()) };
+        // The recording of a leader with an empty log has hardly begun late, so any unknown type may be its election.
+        let any_type = if first.prev_log.term <= 0 { self.unknown_type.as_ref() } else { None };
         // An election comes before its leader's first message.
-        if let Some(suspect @ (line, _)) = &self.raft_like_type
-            && self.first_append.is_some_and(|first| *line < first)
+        if let Some(suspect @ (line, _)) = self.raft_like_type.as_ref().or(any_type)
+            && *line < first_line
             && !self.began_earlier
         {
             return Err(ask_for_type(suspect, "RequestVote", BLANK, mapping));
@@ -152,11 +178,12 @@ impl Coverage {
             }
         }
         if let Some((line, names)) = &self.payload
-            && self.needs_payload
+            && self.hides_entries()
         {
             let problem = format!(
                 "the servers have entries, but the judge finds none in any message, and has not read \"{names}\" here; \
-                 log the entries of an AppendEntries as a list \"entries\" of objects with \"term\" and \"command\""
+                 log the entries of an AppendEntries as a list \"entries\" of objects with \"term\" and \"command\", \
+                 or list a field that holds no entry under \"ignore\" in a mapping file"
             );
             return Err(ReadError::at(*line, problem));
         }

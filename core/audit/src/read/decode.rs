@@ -13,7 +13,7 @@ use super::names::{self, Field, mentions, plain};
 use super::printable;
 use super::proposal::{self, Unreadable};
 use super::seen::SeenFields;
-use super::unread::{INDEX_WORDS, SERIAL_WORDS, Unread, is_quoted_number};
+use super::unread::{INDEX_WORDS, RAFT_WORDS, SERIAL_WORDS, Unread, is_quoted_number};
 use crate::message::{Append, Message, Position, Snapshot, VoteRequest};
 use crate::rules::{Gap, Leniency};
 
@@ -31,8 +31,10 @@ pub(crate) struct Decoded<'a> {
     /// Whether it is a request of a type without a meaning, and whether that may be a request of Figure 2.
     pub(crate) is_unknown_request: bool,
     pub(crate) resembles_raft: bool,
-    /// In a request without a field for entries, the names of the unread fields that may hold one.
+    /// In a request that lists no entries, the names of the unread fields that may hold one.
     pub(crate) payload: String,
+    /// In an AppendEntries, the values of those fields.
+    pub(crate) payload_values: Vec<&'a Json<'a>>,
     /// The name of the field that holds [`Details::log_end`].
     pub(crate) log_end_field: &'a str,
 }
@@ -99,6 +101,7 @@ impl Decoded<'_> {
             is_unknown_request: false,
             resembles_raft: false,
             payload: String::new(),
+            payload_values: Vec::new(),
             log_end_field: "",
         }
     }
@@ -164,9 +167,6 @@ const VOTE_WORDS: &[&str] = &[
     "request", "handler", "handle", "message", "receive", "process", "votes", "vote", "raft", "args", "recv",
     "req", "rpc", "msg", "for", "ask", "on",
 ];
-
-/// Words in the types of requests that may be those of Figure 2.
-const RAFT_WORDS: &[&str] = &["append", "entries", "replicat", "heartbeat", "elect", "campaign"];
 
 /// The names of the fields that say what kind of entry it is.
 const ENTRY_TYPE_NAMES: &[&str] = &["type", "kind", "entrytype", "op", "command", "cmd"];
@@ -330,6 +330,9 @@ impl<'a> Reader<'a, '_> {
             let Some(term) = self.entry(entry, last.index + 1) else { break };
             last = Position { term, index: last.index + 1 };
         }
+        if last != prev_log {
+            self.seen.insert(names::ENTRY_TERM);
+        }
         let leader_commit = match leader_commit {
             Some(index) => index,
             None if self.is_unimplemented(names::LEADER_COMMIT) => {
@@ -341,15 +344,15 @@ impl<'a> Reader<'a, '_> {
             None => self.number(names::LEADER_COMMIT),
         };
         self.note_hidden_log();
-        if !self.has(names::ENTRIES) {
-            self.decoded.payload = self.names_of(Unread::has_content);
-        }
         if entries.is_empty() && says_nothing_of_log {
             self.decoded.details.is_vague = true;
             self.note_leniency(Leniency::BareHeartbeat, "");
         }
         if entries.is_empty() {
+            self.note_unlisted_entry();
             self.note_marked_heartbeat();
+        } else {
+            self.seen.beside_entries.learn(&self.rest);
         }
         if let Some((_, name)) = self.highest_number_named(SERIAL_WORDS) {
             self.decoded.details.is_numbered = true;
@@ -358,9 +361,24 @@ impl<'a> Reader<'a, '_> {
         Append { term, prev_log, last, leader_commit }
     }
 
-    /// Makes an AppendEntries vague if a field or its type calls it a heartbeat.
+    /// Notes the fields that may hold an entry, in an AppendEntries that lists none.
+    fn note_unlisted_entry(&mut self) {
+        self.decoded.payload = self.names_of(Unread::has_content);
+        self.decoded.payload_values =
+            self.rest.iter().filter(|field| field.has_content()).map(|field| field.value).collect();
+        // A program may list its entries only if there are several.
+        if let Some(field) = self.rest.iter().find(|field| field.is_part_of_entry()) {
+            self.note_gap(Gap::HiddenLog, field.name);
+        }
+    }
+
+    /// Makes an AppendEntries vague if a field or its type may call it a heartbeat.
     fn note_marked_heartbeat(&mut self) {
-        let mark = match self.rest.iter().find(|field| field.marks_heartbeat()) {
+        let mark = match self
+            .rest
+            .iter()
+            .find(|field| field.marks_heartbeat() || self.seen.beside_entries.is_unusual(field))
+        {
             Some(field) => field.name,
             None if self.plain.contains("heartbeat") => self.name,
             None => return,
@@ -482,21 +500,33 @@ impl<'a> Reader<'a, '_> {
         self.take(names::MATCH_INDEX);
         self.note_log_end(stated);
         // A follower may take only some of the entries, and say how far it got.
-        let suggested =
-            self.rest.iter().filter_map(|field| Some((field.confirmed_index(request)?, field.name))).min();
-        if let Some((index, name)) = stated.or(suggested)
-            && success
+        if success
+            && let Some((index, name)) = stated.or_else(|| self.lowest_confirmed_index(request))
             && index < request.last.index
         {
             self.decoded.details.match_index = Some(index);
             self.note_leniency(Leniency::PartialSuccess, name);
         }
-        let reservations = self.names_of(|field| field.weakens_answer(success));
+        if success {
+            self.seen.in_successes.learn(&self.rest);
+        }
+        let reservations = self.names_of(|field| {
+            field.weakens_answer(success) || (success && self.seen.in_successes.is_unusual(field))
+        });
         if !reservations.is_empty() {
             self.decoded.details.is_vague = true;
             self.note_leniency(Leniency::WeakAnswer, &reservations);
         }
         Message::AppendEntriesReply { term, success }
+    }
+
+    /// Returns the lowest index up to which the remaining fields of a success may confirm the request, and that field.
+    fn lowest_confirmed_index(&mut self, request: &Append) -> Option<(i64, &'a str)> {
+        let amounts = &mut self.seen.amounts;
+        self.rest
+            .iter()
+            .filter_map(|field| Some((amounts.confirmed_index(field, request)?, field.name)))
+            .min()
     }
 
     /// Notes the highest index in an answer. `match_index` is the value and the name of that field, if it was taken.
@@ -625,6 +655,7 @@ impl<'a> Reader<'a, '_> {
         self.rest.retain(|other| other.name != name);
         if let Some(number) = value.number() {
             self.seen.insert(field);
+            self.seen.has_zeros |= number == 0;
             self.seen.has_quoted_numbers |= value.text().is_some();
             return number;
         }

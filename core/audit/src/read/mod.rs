@@ -1,12 +1,14 @@
 //! Reads a message log: bytes become `lines`, a line becomes `json` and then a `record`, and `decode` finds the fields of
 //! Figure 2 in a message by their `names`, or by a `mapping`. `guesses` reads answers in other words, and
-//! `proposal` drafts the mapping for a log that needs one.
+//! `proposal` drafts the mapping for a log that needs one. `amounts` and `markers` learn what `unread` fields may mean.
 
+mod amounts;
 mod decode;
 mod guesses;
 mod json;
 mod lines;
 mod mapping;
+mod markers;
 mod names;
 mod operation;
 mod proposal;

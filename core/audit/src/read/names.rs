@@ -55,7 +55,7 @@ pub(super) const YES: &[&str] = &["ok", "success", "accepted", "accept", "agree"
 pub(super) fn is_of_server(name: &str) -> bool {
     let role = name.trim_end_matches("index").trim_end_matches("idx");
     matches!(role, "leader" | "candidate" | "server" | "peer" | "sender" | "voter")
-        || matches!(name, "from" | "to" | "me")
+        || matches!(name, "from" | "to" | "me" | "src" | "dest" | "node" | "nodenum" | "follower" | "replica")
         || name.ends_with("id") && !mentions(name, &["log", "commit", "prev", "last"])
 }
 

@@ -4,6 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::ReadError;
+use super::amounts::Amounts;
+use super::mapping::Mapping;
+use super::markers::Markers;
 use super::names::Field;
 use crate::rules::Gap;
 
@@ -17,6 +21,14 @@ pub(crate) struct SeenFields {
     doubts: BTreeMap<Key, (Gap, u64, String)>,
     /// Whether a term or an index was written as a string.
     pub(super) has_quoted_numbers: bool,
+    /// Each field that was never found, with the first line in which it was taken for 0 or false.
+    absent: BTreeMap<Key, (&'static Field, u64)>,
+    /// Whether a term or an index was written although it is 0.
+    pub(super) has_zeros: bool,
+    pub(super) amounts: Amounts,
+    /// The markers of successes, and of requests with entries.
+    pub(super) in_successes: Markers,
+    pub(super) beside_entries: Markers,
     /// The line that is being read.
     pub(crate) line: u64,
 }
@@ -25,6 +37,7 @@ impl SeenFields {
     pub(super) fn insert(&mut self, field: &Field) {
         if self.found.insert((field.section, field.name)) {
             self.doubts.remove(&(field.section, field.name));
+            self.absent.remove(&(field.section, field.name));
         }
     }
 
@@ -33,10 +46,26 @@ impl SeenFields {
     }
 
     /// Notes that a field was taken for 0, although it may be one of `names`, if there are any.
-    pub(super) fn doubt(&mut self, field: &Field, gap: Gap, names: String) {
+    pub(super) fn doubt(&mut self, field: &'static Field, gap: Gap, names: String) {
+        self.absent.entry((field.section, field.name)).or_insert((field, self.line));
         if !names.is_empty() {
             self.doubts.entry((field.section, field.name)).or_insert((gap, self.line, names));
         }
+    }
+
+    /// Refuses to propose `omits_zero` for a field that no message has, unless it can have been 0 in all of them.
+    pub(crate) fn check_omitted(&self, proposed: &Mapping) -> Result<(), ReadError> {
+        for (field, line) in self.absent.values() {
+            if proposed.path(field).is_none() && (self.has_zeros || field.name == "term") {
+                let Field { section, name, .. } = field;
+                let problem = format!(
+                    "cannot read {name} in this {section}, or in any other. Log {name} as a field of its own, as in \
+                     the paper"
+                );
+                return Err(ReadError::at(*line, problem));
+            }
+        }
+        Ok(())
     }
 
     /// Returns the gaps that hold if the log ends here.

@@ -3,7 +3,6 @@
 use super::guesses::may_name_verdict;
 use super::json::Json;
 use super::names::{self, mentions, plain};
-use crate::message::Append;
 
 /// Words in the names of fields that may hold an index.
 pub(super) const INDEX_WORDS: &[&str] = &["index", "idx", "len", "match", "next", "ack", "last"];
@@ -12,12 +11,8 @@ pub(super) const INDEX_WORDS: &[&str] = &["index", "idx", "len", "match", "next"
 pub(super) const SERIAL_WORDS: &[&str] =
     &["seq", "serial", "time", "stamp", "round", "rpcid", "reqid", "requestid"];
 
-/// Words in the names of fields that may count the entries which a follower took.
-const AMOUNT_WORDS: &[&str] = &["count", "num", "size", "stored", "accepted", "appended", "upto"];
-
-/// Words in the names of an answer's numbers that do not say how many entries the follower took.
-const OTHER_NUMBER_WORDS: &[&str] =
-    &["term", "conflict", "xlen", "xindex", "first", "prev", "commit", "appl", "snap"];
+/// Words in the types of requests that may be those of Figure 2.
+pub(super) const RAFT_WORDS: &[&str] = &["append", "entries", "replicat", "heartbeat", "elect", "campaign"];
 
 /// Words with which a follower refuses a request for another reason than its term or its log.
 const EXCUSE_WORDS: &[&str] = &["busy", "installing", "stale", "outdated", "duplicate"];
@@ -54,11 +49,15 @@ impl<'a> Unread<'a> {
         }
     }
 
-    /// Returns whether the field is set, and is something else than the type, a flag, a server or a serial number.
-    pub(super) fn has_content(&self) -> bool {
+    /// Returns whether the field is the type, a server or a serial number.
+    pub(super) fn is_envelope(&self) -> bool {
         let name = &*self.plain;
-        let is_envelope = name == "type" || names::is_of_server(name) || mentions(name, SERIAL_WORDS);
-        !is_envelope && !self.value.is_blank() && self.value.flag().is_none()
+        name == "type" || names::is_of_server(name) || mentions(name, SERIAL_WORDS)
+    }
+
+    /// Returns whether the field is set, and is neither a flag nor a part of the envelope.
+    pub(super) fn has_content(&self) -> bool {
+        !self.is_envelope() && !self.value.is_blank() && self.value.flag().is_none()
     }
 
     pub(super) fn may_hold_term(&self) -> bool {
@@ -85,6 +84,13 @@ impl<'a> Unread<'a> {
             || mentions(&self.plain, &["pre", "type", "kind", "phase", "mode", "stage", "dry", "trial"])
     }
 
+    /// Returns whether the field is a flag, or is named like an enum.
+    pub(super) fn may_be_marker(&self) -> bool {
+        let is_enum =
+            mentions(&self.plain, &["type", "kind", "mode", "heartbeat", "status", "code", "result", "err"]);
+        self.plain != "type" && (self.value.flag().is_some() || (is_enum && self.may_be_enum()))
+    }
+
     pub(super) fn marks_heartbeat(&self) -> bool {
         self.plain.contains("heartbeat") && self.value.flag() == Some(true)
     }
@@ -105,24 +111,10 @@ impl<'a> Unread<'a> {
         }
     }
 
-    /// Returns the index up to which a success holds, if the field may say that the follower took only some entries.
-    pub(super) fn confirmed_index(&self, request: &Append) -> Option<i64> {
-        let name = &*self.plain;
-        if !self.has_content() || mentions(name, OTHER_NUMBER_WORDS) {
-            return None;
-        }
-        let number = self.number?;
-        if name.contains("next") {
-            return Some(number - 1);
-        }
-        if matches!(name, "index" | "ack" | "ackindex" | "lastindex" | "lastlogindex") {
-            return Some(number);
-        }
-        // Any other number may be an index, a length or a count, so no new entry is certain.
-        let start = request.prev_log.index;
-        let falls_short = number < request.entries() || (start + 1..request.last.index).contains(&number);
-        let is_amount = mentions(name, INDEX_WORDS) || mentions(name, AMOUNT_WORDS);
-        (falls_short && is_amount).then_some(start)
+    /// Returns whether a field of an AppendEntries is named like the term or the command of a single entry.
+    pub(super) fn is_part_of_entry(&self) -> bool {
+        let names_request = self.value.text().is_some_and(|text| mentions(&plain(text), RAFT_WORDS));
+        self.has_content() && matches!(&*self.plain, "command" | "cmd" | "entryterm") && !names_request
     }
 
     pub(super) fn may_bring_log(&self) -> bool {

@@ -23,6 +23,8 @@ pub(super) struct Elections {
     leaders: BTreeMap<i64, (usize, At)>,
     /// Whether a candidate has asked itself for its vote, as in Raft's TLA+ specification. It may then refuse.
     asks_itself: bool,
+    /// The highest term in any request that each server got from another.
+    highest_terms_heard: Vec<Option<i64>>,
     /// Whether two proven votes of a server have contradicted each other.
     has_proven_conflict: bool,
 }
@@ -60,6 +62,7 @@ impl Elections {
             grants: BTreeMap::new(),
             leaders: BTreeMap::new(),
             asks_itself: false,
+            highest_terms_heard: vec![None; servers],
             has_proven_conflict: false,
         }
     }
@@ -113,12 +116,20 @@ impl Elections {
         }
     }
 
-    /// Records a granted vote, and checks that it is the voter's only one in that term.
+    pub(super) fn delivered(&mut self, message: &Envelope) {
+        if message.src != message.dest && message.reply_to.is_none() {
+            let highest = &mut self.highest_terms_heard[message.dest];
+            *highest = message.message.term().or(message.details.term).max(*highest);
+        }
+    }
+
+    /// Records the vote that an answer shows, and checks that it is the voter's only one in that term.
     pub(super) fn check_answer(&mut self, exchange: &Exchange<'_>, out: &mut Verdicts) {
         let Exchange { request, answer, crash, .. } = exchange;
-        if let Message::RequestVote(asked) = request.message
-            && exchange.is_accepted()
-        {
+        let Message::RequestVote(asked) = request.message else { return };
+        // A candidate that knows of no rival refuses its own request only because it has voted for itself already.
+        let knows_rival = self.highest_terms_heard[answer.src] >= Some(asked.term);
+        if exchange.is_accepted() || (request.src == answer.src && !knows_rival) {
             let vote = Vote { voter: answer.src, candidate: request.src, at: answer.at };
             self.record_vote(asked.term, vote, *crash, out);
             self.record_proven_vote(asked.term, vote, *crash, out);

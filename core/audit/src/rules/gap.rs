@@ -11,6 +11,7 @@ pub(crate) enum Gap {
     LateStart,
     Membership,
     UnlistedServer,
+    UndeliveredRequest,
     UnlinkedAnswer,
     NoAnswerArrives,
     Guess,
@@ -41,7 +42,7 @@ impl Gap {
             Gap::ClockRestart => true,
             Gap::LateStart => matches!(basis, Votes | Replicas | Received | Clients),
             Gap::Membership | Gap::UnlinkedAnswer | Gap::NoAnswerArrives => matches!(basis, Votes | Replicas),
-            Gap::HiddenLog | Gap::UnlistedServer | Gap::Contradiction => {
+            Gap::HiddenLog | Gap::UndeliveredRequest | Gap::UnlistedServer | Gap::Contradiction => {
                 matches!(basis, Replicas | Confirmed | Received)
             }
             Gap::MisnumberedEntry | Gap::OwnNumbering | Gap::AssumedZero => {
@@ -104,6 +105,10 @@ impl Gap {
                 "Majorities: the members seem to change (\"{name}\" in line {line}), and the judge cannot tell who \
                  counts."
             ),
+            Gap::UndeliveredRequest => format!(
+                "Logs and commits from line {line} on: it answers a request that has not arrived. Write a \"deliver\" \
+                 line before a receiver handles a message."
+            ),
             Gap::UnlinkedAnswer => format!(
                 "Majorities, and answers such as \"{name}\" in line {line}: it has no \"reply_to\" that names a \
                  request which this server got."
@@ -158,7 +163,8 @@ impl Gap {
                 format!("Messages that Figures 2 and 13 do not have, such as \"{name}\" in line {line}.")
             }
             Gap::UnknownOperation => format!(
-                "Clients from line {line} on: \"{name}\" is not a read, write or cas of Maelstrom's key-value store."
+                "Clients from line {line} on: \"{name}\" is not a read, write or cas of Maelstrom's key-value store, \
+                 with the fields \"key\", \"value\", \"from\" and \"to\"."
             ),
             Gap::Undecided => format!(
                 "Some answers to clients, first at line {line}: too many requests for one key had no definite answer."

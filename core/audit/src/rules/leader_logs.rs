@@ -97,6 +97,10 @@ impl LeaderLogs {
         self.leaders.get(&term).map(|leader| leader.node)
     }
 
+    pub(crate) fn last_led_term(&self) -> Option<i64> {
+        self.leaders.keys().next_back().copied()
+    }
+
     /// Returns the last entry that the leader of this term has shown.
     pub(crate) fn last(&self, term: i64) -> Option<Position> {
         let (last, _) = self.leaders.get(&term)?.last?;

@@ -226,6 +226,12 @@ impl Judge {
             self.verdicts.gap(*gap, at.line, name);
         }
         let Route { src, dest, reply_to, ghost } = route;
+        if let Some(request) = reply_to.map(|request| &self.messages[request])
+            && request.delivered.is_none()
+            && matches!(request.message, Message::AppendEntries(_) | Message::InstallSnapshot(_))
+        {
+            self.verdicts.gap(Gap::UndeliveredRequest, at.line, "");
+        }
         let process = self.processes.get(src).copied().unwrap_or_default();
         let arrival = self.request_of(&route).and_then(|request| request.arrival.as_deref().copied());
         let is_from_before_crash = arrival.is_some_and(|arrival| process.has_crashed_since(arrival.at));
@@ -314,6 +320,7 @@ impl Judge {
         if message.dest < self.servers() {
             self.server_logs.delivered(message, at, &self.leader_logs);
             self.commits.delivered(message);
+            self.elections.delivered(message);
             match message.message {
                 Message::ClientRequest | Message::ClientReply => {}
                 Message::Other => {

@@ -40,27 +40,30 @@ fn shuffled(log: &str, seed: u64) -> String {
             position = next;
         }
     }
-    // The recorder writes the time at which it sees an event, so the first field of each line stays in its place.
+    lines.iter().flat_map(|(line, _)| [line, "\n"]).collect()
+}
+
+/// Gives the shuffled lines the times of `log` in order, as a recorder does that reads the clock when it writes.
+fn with_times_of(log: &str, shuffled: &str) -> String {
     let times = log.lines().filter_map(|line| line.split_once(','));
-    let events = lines.iter().filter_map(|(line, _)| line.split_once(','));
+    let events = shuffled.lines().filter_map(|line| line.split_once(','));
     times.zip(events).flat_map(|((time, _), (_, event))| [time, ",", event, "\n"]).collect()
 }
 
 fn raises_no_alarm(scenario: &Scenario) {
     let log = MessageWriter::log_of(scenario);
-    for (how, log) in [("as it ran", &log), ("shuffled", &shuffled(&log, scenario.setup.seed))] {
+    let shuffled = shuffled(&log, scenario.setup.seed);
+    let timed_late = with_times_of(&log, &shuffled);
+    for (how, log) in [("as it ran", &log), ("shuffled", &shuffled), ("shuffled and timed late", &timed_late)]
+    {
         let report = audit(log);
         assert_eq!(report.findings, [], "{}, {how}", scenario.name);
+        // Early in a run, times that are this far out of order can look like a new start.
+        let sees_restart = report.unchecked.concat().contains("starts again");
+        assert!(!sees_restart || *log == shuffled, "{}, {how}", scenario.name);
         // These would mean that the judge has stopped looking.
-        for reason in [
-            "reply_to",
-            "contradict",
-            "may bring",
-            "could mark",
-            "after its crash",
-            "differently",
-            "starts again",
-        ] {
+        for reason in ["reply_to", "contradict", "may bring", "could mark", "after its crash", "differently"]
+        {
             assert!(
                 !report.unchecked.concat().contains(reason),
                 "{}, {how}: {:?}",

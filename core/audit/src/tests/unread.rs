@@ -1,5 +1,7 @@
 //! The judge admits what it has not understood, and accuses nobody on the strength of it.
 
+use std::ops::RangeInclusive;
+
 use serde_json::{Value, json};
 
 use super::guesses::proposed;
@@ -34,14 +36,79 @@ fn assert_needs_change(log: &str, change: &str) {
 
 #[test]
 fn a_field_that_weakens_a_success_is_named() {
-    for (name, value) in
-        [("Seen", json!(true)), ("match_index", json!(0)), ("next", json!(2)), ("Stored", json!(1))]
-    {
+    for (name, value) in [
+        ("Seen", json!(true)),
+        ("match_index", json!(0)),
+        ("next", json!(2)),
+        ("Stored", json!(1)),
+        ("Through", json!(1)),
+        ("Want", json!(2)),
+    ] {
         let mut script = elected();
         script.ask("a", "b", append(1, (0, 0), &[1, 1], 0), with(success(1, true), name, value));
         script.send("b", "c", vote(2, (1, 1)));
         assert_hidden_by(&script, name, "matching-kept");
     }
+}
+
+#[test]
+fn a_number_excuses_nothing_once_a_heartbeat_has_shown_that_it_confirms_no_less() {
+    for (name, in_heartbeat, with_entries) in [("FollowerIndex", 1, 1), ("Pos", 2, 4), ("Hint", 0, 0)] {
+        let answer = |number: i64| with(success(1, true), name, json!(number));
+        let mut script = Script::replicated();
+        script.ask("a", "b", append(1, (2, 1), &[], 0), answer(in_heartbeat));
+        script.ask("a", "b", append(1, (2, 1), &[1, 1], 0), answer(with_entries));
+        let line = script.send("b", "c", vote(2, (3, 1)));
+        script.breaks("matching-kept", line);
+    }
+}
+
+#[test]
+fn a_count_of_zero_confirms_no_entry_if_the_program_uses_that_field() {
+    let took = |count: i64| with(success(1, true), "Took", json!(count));
+    let mut script = Script::replicated();
+    script.ask("a", "b", append(1, (2, 1), &[1], 0), took(1));
+    script.ask("a", "b", append(1, (3, 1), &[1], 0), took(0));
+    script.send("b", "c", vote(2, (3, 1)));
+    assert_hidden_by(&script, "Took", "matching-kept");
+}
+
+#[test]
+fn a_field_that_sets_a_success_apart_is_named() {
+    for (name, values) in [
+        ("LogLen", json!([1, 2, 0])),
+        ("AckId", json!([2, 3, 1])),
+        ("Status", json!(["fine", "fine", "behind"])),
+    ] {
+        let answer = |number: usize| with(success(1, true), name, values[number].clone());
+        let mut script = elected();
+        script.ask("a", "b", append(1, (0, 0), &[1], 0), answer(0));
+        script.ask("a", "b", append(1, (1, 1), &[1], 0), answer(1));
+        script.ask("a", "c", append(1, (2, 1), &[], 0), answer(2));
+        assert_hidden_by(&script, name, "prev-log-checked");
+    }
+}
+
+#[test]
+fn a_field_marks_a_heartbeat_only_if_it_differs_from_that_of_entries() {
+    for (name, usual, other) in [("Ping", json!(false), json!(true)), ("Kind", json!(1), json!(2))] {
+        let heartbeat = |value| with(append(1, (1, 1), &[], 0), name, value);
+        let mut script = elected();
+        script.ask("a", "b", with(append(1, (0, 0), &[1], 0), name, usual.clone()), success(1, true));
+        script.ask("a", "c", heartbeat(other), success(1, true));
+        assert_hidden_by(&script, name, "prev-log-checked");
+        let line = script.ask("a", "c", heartbeat(usual), success(1, true));
+        script.breaks("prev-log-checked", line);
+    }
+}
+
+#[test]
+fn a_server_may_have_the_entries_of_a_request_whose_delivery_is_not_logged() {
+    let mut script = elected();
+    let request = script.send("a", "b", append(1, (0, 0), &[1], 0));
+    script.answer(request, success(1, true));
+    script.send("b", "c", vote(2, (1, 1)));
+    script.is_unchecked("a request that has not arrived");
 }
 
 #[test]
@@ -169,21 +236,58 @@ fn a_candidate_that_asks_itself_has_voted_only_once_it_grants_or_needs_its_vote(
 }
 
 #[test]
+fn a_candidate_that_refuses_itself_has_voted_for_itself_unless_it_knows_a_rival() {
+    let mut alone = Script::new();
+    alone.ask("a", "a", vote(1, (0, 0)), granted(1, false));
+    let line = alone.elect("b", "a", 1, (0, 0));
+    alone.breaks("one-vote-per-term", line);
+
+    let mut rivals = Script::new();
+    let request = rivals.tell("b", "a", vote(1, (0, 0)));
+    rivals.ask("a", "a", vote(1, (0, 0)), granted(1, false));
+    rivals.answer(request, granted(1, true));
+    rivals.is_clean();
+}
+
+/// Returns the script with earlier times in these lines.
+fn set_back(script: &Script, lines: RangeInclusive<usize>, by_us: u64) -> Script {
+    let mut script = script.clone();
+    for line in lines {
+        let t_us = &mut script.lines[line - 1]["t_us"];
+        *t_us = json!(t_us.as_u64().expect("a time") - by_us);
+    }
+    script
+}
+
+#[test]
 fn nothing_is_judged_after_the_clock_has_started_again() {
     let mut script = Script::replicated();
-    let second_run = script.lines.len();
     let line = script.elect("c", "b", 1, (0, 0));
-    let set_back = |lines: std::ops::Range<usize>, by_us: u64| {
-        let mut script = script.clone();
-        for line in &mut script.lines[lines] {
-            line["t_us"] = json!(line["t_us"].as_u64().expect("a time") - by_us);
-        }
-        script
-    };
-    set_back(second_run..script.lines.len(), 750_000).is_unchecked("All rules from line 10 on");
-    // Neither a small step back nor a single old time is a new start.
-    set_back(second_run..script.lines.len(), 350_000).breaks("one-vote-per-term", line);
-    set_back(second_run + 1..second_run + 2, 900_000).breaks("one-vote-per-term", line);
+    for by_us in [750_000, 450_000] {
+        set_back(&script, 10..=13, by_us).is_unchecked("All rules from line 10 on");
+    }
+    // A single old time is not a new start.
+    set_back(&script, 11..=11, 900_000).breaks("one-vote-per-term", line);
+}
+
+#[test]
+fn a_clock_may_be_corrected_during_a_run() {
+    let mut script = Script::replicated();
+    let line = script.elect("c", "b", 2, (0, 0));
+    set_back(&script, 10..=13, 450_000).breaks("log-up-to-date", line);
+    set_back(&script, 10..=13, 750_000).is_unchecked("All rules from line 10 on");
+}
+
+#[test]
+fn several_threads_may_write_their_lines_late() {
+    let mut script = elected();
+    let first = script.send("a", "c", vote(1, (0, 0)));
+    let last = script.send("a", "c", vote(1, (0, 0)));
+    let line = script.elect("c", "b", 1, (0, 0));
+    for (t_us, line) in script.lines.iter_mut().enumerate().skip(1) {
+        line["t_us"] = json!(t_us);
+    }
+    set_back(&script, first..=last, 4).breaks("one-vote-per-term", line);
 }
 
 #[test]
@@ -235,6 +339,14 @@ fn a_type_that_hides_all_elections_or_all_replication_is_refused() {
 }
 
 #[test]
+fn any_unknown_type_before_a_leader_with_an_empty_log_may_hide_its_election() {
+    let mut script = Script::new();
+    script.ask("a", "b", json!({"type": "Poll", "n": 1}), json!({"yes": true}));
+    script.ask("a", "b", append(1, (0, 0), &[1], 0), success(1, true));
+    assert!(proposed(&script.text(), "{}").contains("Poll"));
+}
+
+#[test]
 fn a_program_that_only_votes_may_send_other_messages() {
     let mut script = elected();
     script.ask("a", "b", json!({"type": "ping", "seq": 1}), json!({"type": "pong"}));
@@ -244,12 +356,33 @@ fn a_program_that_only_votes_may_send_other_messages() {
 
 #[test]
 fn entries_in_unread_fields_are_refused_and_not_accused() {
-    let bare = |prev, commit| without(append(1, prev, &[], commit), &["entries"]);
-    let mut script = elected();
-    script.ask("a", "b", with(bare((0, 0), 0), "Item", json!("x")), success(1, true));
-    script.is_unchecked("\"Item\"");
-    script.ask("a", "b", bare((1, 1), 1), success(1, true));
-    assert_needs_change(&script.text(), "\"Item\"");
+    for left_out in [&["entries"][..], &[]] {
+        let bare = |prev, commit| without(append(1, prev, &[], commit), left_out);
+        let mut script = elected();
+        script.ask("a", "b", with(bare((0, 0), 0), "Item", json!("x")), success(1, true));
+        script.is_unchecked("\"Item\"");
+        script.ask("a", "b", bare((1, 1), 1), success(1, true));
+        assert_needs_change(&script.text(), "\"Item\"");
+    }
+}
+
+#[test]
+fn a_field_that_stays_the_same_while_the_log_grows_hides_no_entries() {
+    for (name, value) in [("address", "north"), ("cmd", "heartbeat")] {
+        let heartbeat = |prev| with(append(1, prev, &[], 0), name, json!(value));
+        let mut script = elected();
+        script.ask("a", "b", heartbeat((0, 0)), success(1, true));
+        let line = script.ask("a", "b", heartbeat((1, 1)), success(1, true));
+        script.breaks("prev-log-checked", line);
+    }
+}
+
+#[test]
+fn a_program_that_lists_several_entries_may_send_a_single_one_beside_the_list() {
+    let mut script = Script::replicated();
+    script.ask("a", "b", with(append(1, (2, 1), &[], 0), "Command", json!(7)), success(1, true));
+    script.ask("a", "b", append(1, (3, 1), &[], 0), success(1, true));
+    assert_hidden_by(&script, "Command", "prev-log-checked");
 }
 
 #[test]
@@ -298,11 +431,13 @@ fn numbers_may_be_strings() {
 #[test]
 fn no_mapping_is_proposed_where_none_can_help() {
     let request = append(1, (2, 1), &[1], 0);
+    let by_index = with(request.clone(), "entries", json!({"3": {"term": 1}}));
     let renamed = with(without(request.clone(), &["prev_log_index"]), "BeforeIdx", json!(2));
     for (request, change) in [
         (with(request.clone(), "prev_log_index", json!(null)), "must be a whole number"),
         (with(request.clone(), "entries", json!("AQ==")), "as a list"),
         (with(request, "entries", json!([[1, "x"]])), "Log term as a field"),
+        (by_index, "under the same name"),
         (renamed, "under the same name"),
     ] {
         let mut script = Script::replicated();
@@ -316,7 +451,8 @@ fn a_field_under_another_name_is_not_taken_for_an_omitted_zero() {
     for (index, term, is_proposed) in [("LatestPos", "LatestTerm", true), ("P", "Q", false)] {
         let mut script = Script::new();
         script.ask("a", "b", json!({"type": "request_vote", "term": 1}), granted(1, true));
-        let first = without(append(1, (0, 0), &[1], 0), &["prev_log_index", "prev_log_term"]);
+        let first =
+            without(append(1, (0, 0), &[1], 0), &["prev_log_index", "prev_log_term", "leader_commit"]);
         script.ask("a", "b", first, success(1, true));
         script.send("b", "a", json!({"type": "request_vote", "term": 2, index: 1, term: 1}));
         let mapping = proposed(&script.text(), "{}");
@@ -325,4 +461,13 @@ fn a_field_under_another_name_is_not_taken_for_an_omitted_zero() {
         assert_eq!(mapping.contains(index), is_proposed);
         assert_eq!(report.unchecked.concat().contains(&format!("\"{index}\"")), !is_proposed);
     }
+}
+
+#[test]
+fn a_field_that_no_message_has_is_not_taken_for_an_omitted_zero_beside_written_ones() {
+    let mut script = elected();
+    script.ask("a", "b", append(1, (0, 0), &[1], 0), json!({"type": "AppendOk", "term": 1}));
+    assert_needs_change(&script.text(), "Log success as a field");
+    script.ask("a", "c", append(1, (0, 0), &[1], 0), success(1, true));
+    assert_eq!(proposed(&script.text(), "{}"), r#"{"omits_zero": true}"#);
 }
