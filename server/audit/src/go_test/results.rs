@@ -305,6 +305,7 @@ impl Results {
 
 fn without_line_numbers(sentence: &str) -> String {
     sentence
+        .replace("Line ", "line ")
         .split("line ")
         .map(|part| part.trim_start_matches(|character: char| character.is_ascii_digit()))
         .collect()
@@ -363,4 +364,38 @@ fn with_source(item: &impl Serialize, run: &Run, log: &Path) -> Value {
 
 fn shown(path: &Path) -> String {
     harmless(&path.to_string_lossy())
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_audit::{Audit, Mapping};
+
+    use super::*;
+
+    /// Returns the report on a log whose only event is cut off, after this many blank lines.
+    fn report_with_cut_line(blank_lines: usize) -> Report {
+        let header = r#"{"format":"raft-messages","version":1,"nodes":["a"]}"#;
+        let log = format!("{header}\n{}{{", "\n".repeat(blank_lines));
+        let mut audit = Audit::new(Mapping::default());
+        audit.feed(log.as_bytes()).expect("a log");
+        audit.finish().expect("a report")
+    }
+
+    #[test]
+    fn a_gap_that_several_tests_have_in_different_lines_is_named_once() {
+        let mut results = Results::new(Path::new("unused"));
+        for (blank_lines, test) in ["TestA", "TestB"].into_iter().enumerate() {
+            results.counts.insert(test.to_owned(), 1);
+            results.kept.push(Run {
+                test: test.to_owned(),
+                ending: Ending::Passed,
+                output: PathBuf::new(),
+                logs: vec![(PathBuf::new(), report_with_cut_line(blank_lines))],
+                refused: Vec::new(),
+            });
+        }
+        let mut sentences = results.unchecked();
+        sentences.retain(|sentence| sentence.contains("cut off"));
+        assert_eq!(sentences, ["Line 2: it is cut off. (In 2 of 2 tests; this line is in TestA.)"]);
+    }
 }
