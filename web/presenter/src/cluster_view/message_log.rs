@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use mini_raft_audit::{Certainty, LogEntry, Role, ServerState};
 use mini_raft_core::time::Micros;
+use serde_json::Value;
 
 use super::log::{CellProof, LogCell, LogRow};
 use super::nodes::NodeView;
@@ -79,9 +80,17 @@ fn cell(entry: &LogEntry) -> LogCell {
     LogCell { index: unsigned(entry.index), term: entry.term.map_or(0, unsigned), label, is_noop: false }
 }
 
-/// Returns a command in JSON as a label. Of an object, only the values are left, because a cell is narrow. The key and
-/// the value of a store come first: `{"op":"put","key":"x","value":1}` becomes `x 1 put`.
+/// Returns a command in JSON as a label. A write of Maelstrom's store becomes `x = 1`, as in a simulation.
+///
+/// Of any other object, only the values are left, because a cell is narrow. The key and the value of a store come
+/// first: `{"op":"append","key":"x","value":1}` becomes `x 1 append`.
 fn label(command: &str) -> String {
+    if let Ok(object) = serde_json::from_str::<Value>(command)
+        && object["type"] == "write"
+        && let (Some(key), Some(value)) = (object.get("key"), object.get("value"))
+    {
+        return format!("{} = {}", key.to_string().trim_matches('"'), value.to_string().trim_matches('"'));
+    }
     let Some(fields) = command.strip_prefix("{\"") else { return command.trim_matches('"').to_owned() };
     let fields = fields.split(",\"").filter_map(|field| field.rsplit_once("\":"));
     let (store, rest): (Vec<_>, Vec<_>) =
@@ -95,5 +104,16 @@ fn proof(entry: &LogEntry) -> CellProof {
         (None, _) => CellProof::Unknown,
         (Some(_), Certainty::Known) => CellProof::Known,
         (Some(_), Certainty::Inferred) => CellProof::Inferred,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::label;
+
+    #[test]
+    fn only_a_write_is_shown_as_an_assignment() {
+        assert_eq!(label(r#"{"msg_id":7,"type":"write","key":"x","value":1}"#), "x = 1");
+        assert_eq!(label(r#"{"msg_id":7,"type":"append","key":"x","value":1}"#), "x 1 7 append");
     }
 }

@@ -5,8 +5,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use mini_raft_audit::{Audit, Mapping, MessageWriter, ReadError};
-use mini_raft_core::counterexample::{self, Aim};
-use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::{KeyMoment, Scenario};
 use mini_raft_core::sim::{Record, Setup};
 use mini_raft_core::time::Micros;
@@ -191,8 +189,8 @@ impl Reading {
 
 /// Returns the messages of a simulated Raft that lacks a rule.
 fn example() -> String {
-    let stored = counterexample::stored(Rule::LogUpToDate, Aim::Law);
-    stored.map(|scenario| MessageWriter::log_of(&scenario)).unwrap_or_default()
+    let scenario = Scenario::from_json(include_str!("example.json")).expect("the example is valid");
+    MessageWriter::log_of(&scenario)
 }
 
 /// Splits a served log into its first line, which has its name and its mapping, and the log itself.

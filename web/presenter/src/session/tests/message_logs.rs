@@ -129,7 +129,7 @@ fn servers_have_their_own_names_and_only_the_state_that_messages_show() {
     let proofs =
         |session: &PageSession| log_of(session, 1).into_iter().map(|(_, proof)| proof).collect::<Vec<_>>();
     assert_eq!(proofs(&session), [CellProof::Known; 2]);
-    assert_eq!([&log_of(&session, 1)[0].0, &log_of(&session, 1)[1].0], ["x", "y Oslo c2 7 write"]);
+    assert_eq!([&log_of(&session, 1)[0].0, &log_of(&session, 1)[1].0], ["x", "y = Oslo"]);
     session.update(MessageLogMsg::ShowFinding(0));
     assert_eq!(proofs(&session), [CellProof::Inferred], "b has refused entry 2");
     session.update(SelectionMsg::Select(Selection::Entry { node: 1, index: 1 }));
