@@ -46,6 +46,10 @@ fn changed(before: &LessonView, now: &LessonView) -> &'static [&'static str] {
     if now.link != before.link || now.at != before.at || now.kind != before.kind {
         return NEW_PAGE;
     }
+    // The student has scrolled down to the choices, but the run that answers them plays on the stage.
+    if before.question.is_some() && now.question.is_none() {
+        return NEW_PAGE;
+    }
     if now.hint != before.hint && !now.hint.is_empty() {
         return HINT;
     }
