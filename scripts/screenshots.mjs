@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 import { gifOf, holdFrames, record } from "../tests/e2e/animation.mjs";
 import { launchBrowser } from "../tests/e2e/browser.mjs";
 import { waitAfterInput } from "../tests/e2e/input.mjs";
-import { choose, frame, goTo, nodes, pause, speed, step, useTool } from "../tests/e2e/page-actions.mjs";
+import { choose, frame, goTo, nodes, pause, speed, step, switchView, useTool } from "../tests/e2e/page-actions.mjs";
 import { serveSite } from "../tests/e2e/static-server.mjs";
 
 const WIDE = { viewport: { width: 1440, height: 900 } };
@@ -23,6 +23,8 @@ const USUAL_SPEED = 27;
 const STEPS_MAX = 3_000;
 /** The time at which the network of `longLogs` heals. */
 const REPAIR_MS = 1_700;
+/** The time at which the leader of `fewWrites` has just committed the last one. */
+const COMMITTED_MS = 845;
 
 const PICTURES = [
   { name: "wide", ...WIDE, colorScheme: "light", prepare: repairLongLogs },
@@ -38,23 +40,26 @@ const LINKS = [
   { name: "audit", fragment: "#messages=example", ready: "[data-rule]" },
 ];
 
-/** The parts that docs/design.md names. A label stands in the corner of its part, or below a small part. */
+/** The usual margin of an outline, in pixels. */
+const AROUND = { x: 8, y: 6 };
+/** The parts that docs/design.md names. A part whose content reaches its edges has a margin. */
 const PARTS_OF_PLAY = [
   { name: "stage", selector: ".stage" },
-  { name: "badge", selector: "[data-picture=count]", isSmall: true },
-  { name: "tag", selector: "[data-picture=tag]", isSmall: true },
-  { name: "note", selector: ".stage-note > span", isSmall: true },
-  { name: "caption", selector: ".caption" },
+  { name: "caption", selector: ".words", labelAt: "bottom" },
+  { name: "badge", selector: "[data-picture=count]", margin: AROUND, labelAt: "below" },
+  { name: "tag", selector: "[data-picture=tag]", margin: AROUND, labelAt: "below" },
+  { name: "note", selector: ".stage-note > span", margin: AROUND },
 ];
-const CARD = { name: "card", selector: ".card.lesson" };
+const CARD = { name: "card", selector: ".card.lesson", labelAt: "bottom" };
 /** The parts that docs/laboratory.md names. */
 const PARTS_OF_LABORATORY = [
   { name: "stage", selector: ".stage", labelAt: "bottom" },
   { name: "caption", selector: ".words", labelAt: "bottom" },
-  { name: "logs", selector: ".logs", labelAt: "bottom" },
-  { name: "requests", selector: ".request-place", labelAt: "above" },
+  { name: "logs", selector: ".logs", margin: AROUND, labelAt: "above" },
+  { name: "data", selector: ".server-data table", margin: { x: 8, y: 3 }, labelAt: "below" },
+  { name: "requests", selector: ".request-place", margin: AROUND, labelAt: "above" },
   { name: "tabs", selector: ".side", labelAt: "bottom" },
-  { name: "timeline", selector: ".timeline" },
+  { name: "timeline", selector: ".timeline", margin: { x: 8, y: 0 } },
 ];
 
 const folder = process.argv[2] ?? fileURLToPath(new URL("../docs/images", import.meta.url));
@@ -72,16 +77,11 @@ try {
   for (const link of LINKS) await showLink(link);
   for (const { name, prepare, ...options } of PICTURES) {
     const context = await newContext(options);
-    const page = await context.newPage();
-    waitAfterInput(page);
-    await page.goto(`${site.url}#view=laboratory`);
-    await page.getByRole("button", { name: "Play", exact: true }).waitFor({ timeout: 60_000 });
-    await page.locator(".notice").waitFor({ state: "detached" });
-    await speed(page, USUAL_SPEED);
+    const page = await openLaboratory(context);
     await prepare(page);
     await frame(page);
     const path = join(folder, `${name}.png`);
-    await page.screenshot({ path });
+    await page.screenshot({ path, style: ".notice { display: none }" });
     console.log(path);
     await context.close();
   }
@@ -95,6 +95,35 @@ async function newContext(options) {
   const context = await browser.newContext({ reducedMotion: "reduce", bypassCSP: true, ...options });
   await context.addInitScript(() => addEventListener("DOMContentLoaded", () => document.documentElement.style.setProperty("--font", "Inter")));
   return context;
+}
+
+async function openLaboratory(context) {
+  const page = await context.newPage();
+  waitAfterInput(page);
+  await page.goto(`${site.url}#view=laboratory`);
+  await page.getByRole("button", { name: "Play", exact: true }).waitFor({ timeout: 60_000 });
+  await page.locator(".notice").waitFor({ state: "detached" });
+  await speed(page, USUAL_SPEED);
+  return page;
+}
+
+/** Opens a scenario as a file, and pauses it at this time. */
+async function openScenario(page, scenario, atMs) {
+  const buffer = Buffer.from(JSON.stringify(scenario));
+  await useTool(page, "Library, script and files");
+  await page.locator("[data-opens]").setInputFiles({ name: "scenario.json", mimeType: "application/json", buffer });
+  await page.keyboard.press("Escape");
+  await pause(page);
+  await goTo(page, atMs);
+  await page.locator(".notice").waitFor({ state: "detached" });
+}
+
+/** Returns a scenario with a few writes. A simulated client's own values, such as "c1-4", would read as subtractions. */
+function fewWrites(name, faults = []) {
+  const values = [["city", "Oslo"], ["name", "Alice"], ["pet", "cat"], ["city", "Lima"]];
+  const writes = values.map(([key, value], number) => ({ at_ms: 200 * (number + 1), do: "set", client: "app", key, value, to: "node-3" }));
+  const steps = [{ at_ms: 10, do: "timeout", node: "node-3" }, ...writes, ...faults].toSorted((one, other) => one.at_ms - other.at_ms);
+  return { version: 1, name, nodes: 5, seed: 1, until_ms: 2_500, steps };
 }
 
 /** Takes the picture of one of `LINKS`. */
@@ -114,9 +143,17 @@ async function showLink({ name, fragment, ready, ...options }) {
 async function showParts(path) {
   const context = await newContext({ viewport: { width: 1200, height: 640 }, colorScheme: "light" });
   const style = ".notice, .node-menu { display: none }";
-  const play = await openWithLabels(context, "#s=persist_empty_disk_is_new_node&t=1600000&view=play", PARTS_OF_PLAY);
+  const play = await openLaboratory(context);
+  const faults = ["crash", "wipe", "restart"].map((action, number) => ({ at_ms: 500 + 20 * number, do: action, node: "node-4" }));
+  await openScenario(play, fewWrites("A server loses its disk", faults), COMMITTED_MS);
+  await switchView(play, "Play");
+  // Only a selected server has a note.
+  await play.locator('[data-role="leader"]').click();
+  await addLabels(play, PARTS_OF_PLAY);
   const upper = await play.screenshot({ style });
-  const lesson = await openWithLabels(context, "#lesson=3.3", [CARD]);
+  const lesson = await context.newPage();
+  await lesson.goto(`${site.url}#lesson=3.3`);
+  await addLabels(lesson, [CARD]);
   const lower = await lesson.locator("#outline-card").screenshot({ style });
 
   const sheet = await context.newPage();
@@ -130,7 +167,9 @@ async function showParts(path) {
 /** Names the parts of the laboratory. The tab Network is open, because the guide uses it most. */
 async function showLaboratory(path) {
   const context = await newContext({ ...WIDE, colorScheme: "light" });
-  const page = await openWithLabels(context, "#s=default&t=1000000&view=laboratory", PARTS_OF_LABORATORY);
+  const page = await openLaboratory(context);
+  await openScenario(page, fewWrites("Four writes"), COMMITTED_MS);
+  await addLabels(page, PARTS_OF_LABORATORY);
   await page.getByRole("tab", { name: "Network" }).dispatchEvent("click");
   await page.getByRole("slider", { name: "Loss" }).waitFor();
   await frame(page);
@@ -139,35 +178,31 @@ async function showLaboratory(path) {
   await context.close();
 }
 
-/** Opens a link, labels these parts, and returns the page. It fails if a part is not visible. */
-async function openWithLabels(context, fragment, parts) {
-  const page = await context.newPage();
-  await page.goto(`${site.url}${fragment}`);
-  if (parts.some(({ name }) => name === "note")) {
-    // Only a selected server has a note.
-    await page.locator('[data-role="leader"]').click();
-  }
+/** Labels these parts. It fails if a part is not visible. */
+async function addLabels(page, parts) {
   for (const part of parts) {
     const element = page.locator(part.selector).first();
     await element.waitFor({ timeout: 60_000 });
     await frame(page);
     await element.evaluate(drawLabel, part);
   }
-  return page;
 }
 
 /** Draws an outline and a name at an element. This function runs in the page. */
-function drawLabel(element, { name, isSmall, labelAt = "top" }) {
+function drawLabel(element, { name, margin = { x: 0, y: 0 }, labelAt = "top" }) {
   const colour = "#a21caf";
-  const margin = isSmall ? 6 : 0;
   const { left, top, width, height } = element.getBoundingClientRect();
   const outline = document.createElement("div");
   outline.id = `outline-${name}`;
   outline.style.cssText = `position: fixed; z-index: 1000; box-sizing: border-box; border: 3px solid ${colour}; border-radius: 6px;
-    left: ${left - margin}px; top: ${top - margin}px; width: ${width + 2 * margin}px; height: ${height + 2 * margin}px`;
+    left: ${left - margin.x}px; top: ${top - margin.y}px; width: ${width + 2 * margin.x}px; height: ${height + 2 * margin.y}px`;
   const label = document.createElement("b");
-  const edge = { top: "top: -1px", bottom: "bottom: -1px", above: "bottom: 100%", below: "top: 100%" }[labelAt];
-  const place = isSmall ? "top: 100%; left: 50%; translate: -50%" : `${edge}; right: -1px`;
+  const place = {
+    top: "top: -1px; right: -1px",
+    bottom: "bottom: -1px; right: -1px",
+    above: "bottom: 100%; left: -3px",
+    below: "top: 100%; left: 50%; translate: -50%",
+  }[labelAt];
   label.style.cssText = `position: absolute; ${place}; padding: 2px 10px 4px; border-radius: 0 0 6px 6px;
     background: ${colour}; color: white; font: 700 20px Inter; white-space: nowrap`;
   label.textContent = name;
@@ -200,14 +235,8 @@ async function animatePlay(path) {
 
 /** Shows a leader that is about to repair two logs: one is far behind, and the other has entries that must go. */
 async function repairLongLogs(page) {
-  const buffer = Buffer.from(JSON.stringify(longLogs()));
-  await useTool(page, "Library, script and files");
-  await page.locator("[data-opens]").setInputFiles({ name: "repair.json", mimeType: "application/json", buffer });
-  await page.keyboard.press("Escape");
-  await pause(page);
-  await goTo(page, REPAIR_MS);
+  await openScenario(page, longLogs(), REPAIR_MS);
   await page.getByRole("columnheader", { name: "the logs differ" }).first().waitFor();
-  await page.locator(".notice").waitFor({ state: "detached" });
 }
 
 /** Returns a scenario in which node-3 misses most writes, and node-0 takes two more after it is cut off. */
@@ -236,25 +265,14 @@ function longLogs() {
 
 /** Shows several candidates that ask for votes at the same time. */
 async function splitVote(page) {
-  const first = await steadyLeader(page, 1);
-  await stepUntil(page, "all have five entries", async () => (await nodes(page)).every(({ commit }) => commit >= 5));
-  await choose(page, first.name, "Crash");
+  await openScenario(page, fewWrites("Four writes"), 1_000);
+  await choose(page, "node-3", "Crash");
   await useTool(page, "Force a split vote");
   await stepUntil(page, "candidates have sent their requests", async () => {
     const candidates = (await nodes(page)).filter(({ role }) => role === "candidate");
     return candidates.length >= 2 && (await under(page, "request-vote")) >= 4 && (await under(page, "request-vote-reply")) >= 1;
   });
   await page.getByRole("tab", { name: "Events" }).click();
-}
-
-/** Steps until a leader of this term or a later one has committed its whole log. Returns this leader. */
-async function steadyLeader(page, term) {
-  let found;
-  await stepUntil(page, `a leader of term ${term}`, async () => {
-    found = (await nodes(page)).find((node) => node.role === "leader" && node.term >= term && node.commit === node.lastIndex);
-    return found;
-  });
-  return found;
 }
 
 async function stepUntil(page, what, holds) {
