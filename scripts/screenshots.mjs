@@ -212,7 +212,7 @@ function drawLabel(element, { name, margin = { x: 0, y: 0 }, labelAt = "top" }) 
 
 /** Shows Play: an election and a change, then the leader crashes, another commits a request, and the old one catches up. */
 async function animatePlay(path) {
-  const context = await newContext({ viewport: { width: 1100, height: 620 }, colorScheme: "light" });
+  const context = await newContext({ viewport: { width: 1100, height: 700 }, colorScheme: "light" });
   const page = await context.newPage();
   await page.addInitScript(holdFrames);
   await page.goto(site.url);
