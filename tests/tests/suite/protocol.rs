@@ -1,5 +1,5 @@
 //! Plays the tables of `docs/protocol.md`: the script or scenario beside each switch fails without its rule.
-//! `make mutants` writes the seeds.
+//! `make mutants` writes the table of seeds.
 
 use std::fs;
 
@@ -10,6 +10,7 @@ use mini_raft_tests::files::{read, root};
 use mini_raft_tests::mutants;
 
 const PAGE: &str = "docs/protocol.md";
+const SEEDS_HEADER: &str = "| Switch | Seed | Broken guarantee |\n|---|---|---|\n";
 
 /// A row of a table of rules.
 struct Row {
@@ -17,8 +18,6 @@ struct Row {
     /// The target of the link to a script or scenario.
     shown_by: String,
     switch: Option<String>,
-    /// What follows the switch in its cell: the seed and the broken property, if the search found one.
-    seed: String,
 }
 
 /// Returns the texts between backticks.
@@ -43,16 +42,15 @@ fn rows_of<const COLUMNS: usize>(page: &str) -> Vec<(usize, [&str; COLUMNS])> {
     rows
 }
 
-/// Returns the rows of the tables of rules. Each has a rule with its switch and seed below, a section, the code, and
+/// Returns the rows of the tables of rules. Each has a rule with its switch below, a section, the code, and
 /// the script or scenario that shows the rule, followed by the unit test if that has another name.
 fn rows() -> Vec<Row> {
     let page = read(PAGE);
     let rows = rows_of(&page).into_iter().map(|(line, [rule, _section, _code, shown_by])| {
         let below = rule.split_once("<br>").map_or("", |(_, below)| below);
         let switch = quoted(below).pop();
-        let seed = below.rsplit('`').next().unwrap_or_default().to_owned();
         let shown_by = shown_by.split(['(', ')']).nth(1).unwrap_or_default().to_owned();
-        Row { line, shown_by, switch, seed }
+        Row { line, shown_by, switch }
     });
     rows.collect()
 }
@@ -61,7 +59,7 @@ fn rows() -> Vec<Row> {
 #[test]
 fn every_script_and_scenario_beside_a_switch_notices_when_its_rule_is_left_out() {
     let (mut silent, mut unplayed) = (Vec::new(), Rule::ALL.to_vec());
-    for Row { line, shown_by, switch, .. } in rows() {
+    for Row { line, shown_by, switch } in rows() {
         let Some(rule) = switch.map(|name| name.parse::<Rule>().expect("a rule")) else { continue };
         unplayed.retain(|other| *other != rule);
         let text = read(&format!("docs/{shown_by}"));
@@ -80,27 +78,25 @@ fn every_script_and_scenario_beside_a_switch_notices_when_its_rule_is_left_out()
     assert!(unplayed.is_empty(), "{PAGE} names nothing that shows {unplayed:?}");
 }
 
-/// The seeds in the table equal those that the search found.
+/// The table of seeds has all seeds that the search found, and no other row.
 #[test]
 fn every_seed_is_the_one_that_the_search_found() {
-    let found = mutants::rows();
-    let seed_of = |row: &Row| {
-        let found = found.iter().find(|found| row.switch.as_ref() == Some(&found.rule));
-        found.and_then(|found| Some(format!(" ({}: {})", found.seed?, found.wrong))).unwrap_or_default()
-    };
-    let stale: Vec<Row> = rows().into_iter().filter(|row| row.seed != seed_of(row)).collect();
+    let mut found = String::new();
+    for mutants::Row { rule, seed, wrong, .. } in mutants::rows() {
+        if let Some(seed) = seed {
+            found += &format!("| `{rule}` | {seed} | `{wrong}` |\n");
+        }
+    }
+    let page = read(PAGE);
+    let (before, rest) = page.split_once(SEEDS_HEADER).expect("the page has a table of seeds");
+    let listed: String = rest.split_inclusive('\n').take_while(|line| line.starts_with('|')).collect();
     if std::env::var_os("UPDATE_GOLDENFILES").is_none() {
-        let lines: Vec<usize> = stale.iter().map(|row| row.line).collect();
-        assert!(lines.is_empty(), "{PAGE}: the seeds of the lines {lines:?} are old: run `make mutants`");
+        assert_eq!(listed, found, "{PAGE}: the table of seeds is old: run `make mutants`");
         return;
     }
-    let mut lines: Vec<String> = read(PAGE).lines().map(str::to_owned).collect();
-    for row in &stale {
-        let line = &mut lines[row.line - 1];
-        // The first cell ends with the switch's closing backtick and the seed.
-        *line = line.replacen(&format!("`{} |", row.seed), &format!("`{} |", seed_of(row)), 1);
-    }
-    fs::write(root().join(PAGE), lines.join("\n") + "\n").expect("the page can be written");
+    let after = &rest[listed.len()..];
+    let updated = [before, SEEDS_HEADER, &found, after].concat();
+    fs::write(root().join(PAGE), updated).expect("the page can be written");
 }
 
 #[test]
