@@ -37,6 +37,9 @@
 //!   worker computes the futures from the run in the form of a share link.
 //! - The page of a node plays `/v1/cluster/events` with a delay of a tenth of a second. If it falls three seconds behind, it
 //!   skips the missed events, and the timeline shows a gap. If it does not read for a second, the node ends the stream.
+//!
+//! # The size of the wasm
+//! Prefer `sort_by_cached_key`, here and in `core/`. Each use of `sort_by_key` adds another copy of the sorting algorithm.
 
 pub mod analysis;
 pub mod cluster_view;

@@ -2,6 +2,7 @@
 //!
 //! The constants are parts of those formats: never translate or reword them. `mini-raft-course` has two more of the kind,
 //! in `moves::by_hand::start` and `TypedNames::of`, and `session/course/stored_answers.rs` reads stored answers.
+//! Also, `faq/mod.rs` of that crate recognises a common question without a run by its wording.
 
 use mini_raft_core::counterexample::Aim;
 use mini_raft_core::scenario::Scenario;
