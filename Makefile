@@ -58,7 +58,7 @@ help: ## List the targets
 	@echo "  MINI_RAFT_FULL      1: run the sweeps of the tests at their full length, as \`.ci/run full\` does"
 	@echo "  E2E                 the files in tests/e2e that \`make e2e\` runs (default: all)"
 	@echo "  BROWSERS            how many tests of the page run at the same time (default: 3)"
-	@echo "  QUICK               1: build a slower page and simulated server in less time"
+	@echo "  QUICK               1: build a slower page, and a slower program for \`make check-server\`, in less time"
 	@echo "  PORT                where \`make serve\` listens (default: 8080)"
 
 # --- Set-up and the page ---------------------------------------------------------------------------------
@@ -246,14 +246,14 @@ check: ## Search 20,000 random scenarios for one in which something goes wrong (
 	cargo run --release --locked -p mini-raft-server -- check --random --seeds $(SEEDS)
 
 .PHONY: check-server
-check-server: ## Play 1,000 simulated clusters of real nodes, and look for one in which something goes wrong (SEEDS=A..B)
+check-server: ## Run 1,000 simulation tests of the server, and look for one in which something goes wrong (SEEDS=A..B)
 	@scripts/setup.sh rust
 	$(if $(QUICK),scripts/build-server.sh,cargo build --release --locked -p mini-raft-server)
 	"$${CARGO_TARGET_DIR:-target}/$(if $(QUICK),debug,release)/mini-raft" check --server \
 		--seeds $(if $(filter file,$(origin SEEDS)),0..1000,$(SEEDS))
 
 .PHONY: planted
-planted: ## Plant bugs in a copy of the server, one at a time, and check that simulated clusters find them (FAULTS="NAME …" for some)
+planted: ## Plant bugs in a copy of the server, one at a time, and check that the simulation tests find them (FAULTS="NAME …" for some)
 	@scripts/setup.sh rust
 	scripts/planted.sh $(FAULTS)
 
@@ -267,7 +267,7 @@ fuzz: ## Test the parsers with 100,000 hostile inputs each: messages, frames, li
 	PROPTEST_CASES=$(CASES) cargo test --release --locked $(CORE) -p mini-raft-node --lib -- hostile damaged any_
 
 .PHONY: cov
-cov: ## Measure how much of core its own tests cover, and fail below 95 % of the lines
+cov: ## Measure how much of core/ its own tests cover, and fail below 95 % of the lines
 	@scripts/setup.sh cov
 	MINI_RAFT_FULL=1 $(RUN) cargo llvm-cov $(CORE) -p mini-raft-golden --locked --ignore-filename-regex '$(TEST_CODE)' --fail-under-lines 95
 
@@ -293,7 +293,7 @@ screenshots: ## Take the pictures of docs/images from the built page (dist/)
 	$(RUN) node scripts/screenshots.mjs
 
 .PHONY: bench
-bench: ## Compare the core with the crate raft 0.7: entries per second, and instructions if valgrind is installed
+bench: ## Compare the Raft code with the crate raft 0.7: entries per second, and instructions if valgrind is installed
 	@scripts/setup.sh rust
 	scripts/bench.sh
 

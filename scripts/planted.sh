@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Plants bugs in a copy of the server, one at a time, and checks that simulated clusters find them.
+# Plants bugs in a copy of the server, one at a time, and checks that the simulation tests find them.
 #
 #   scripts/planted.sh [NAME...]    play the seed of each bug (default: all) in tests/data/planted.txt
 #   scripts/planted.sh --apply      only check that the patches apply, for `make lint`
@@ -52,7 +52,7 @@ build() {
         --manifest-path "$copy/Cargo.toml" --target-dir "$target"
 }
 
-# Prints the first of these seeds in which a simulated cluster with this bug fails, or nothing.
+# Prints the first of these seeds whose simulation test fails with this bug, or nothing.
 first_failure() {
     # The status 1 with a report means a find. Otherwise the program was interrupted, or has failed itself.
     MINI_RAFT_PLANTED=$1 "$program" check --server --seeds "$2" --format json >"$copy/$1.json" 2>"$copy/$1.log" ||

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures which lines of server/node the simulated clusters reach.
+# Measures which lines of server/node the simulation tests of the server reach.
 #
 #   scripts/simulation-cov.sh [SEEDS]     default: 0..300
 #

@@ -57,7 +57,7 @@ jobs:
           key: ${{ steps.cache.outputs.cache-primary-key }}${{ job.status != 'success' && '-partial' || '' }}
 
   simulate:
-    name: Simulated servers
+    name: Simulation tests of the server
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:
@@ -66,5 +66,5 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - name: Play simulated clusters of the server
+      - name: Run 500 simulation tests
         run: make check-server SEEDS=0..500

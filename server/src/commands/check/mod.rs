@@ -56,8 +56,9 @@ pub(crate) struct Args {
     #[arg(long)]
     random: bool,
 
-    /// Simulate whole nodes, as `mini-raft node` runs them, and not only their core. Time, network and disks are
-    /// simulated, and the faults are power failures, lost disks and cut links. This is slower than the other searches.
+    /// Run simulation tests of the server: whole nodes, as `mini-raft node` runs them, and not only their Raft code.
+    /// Time, network and disks are simulated, and the faults are power failures, lost disks and cut links. This is
+    /// slower than the other searches.
     #[arg(long, conflicts_with_all = ["scenario", "random", "without", "output"])]
     server: bool,
 

@@ -1,4 +1,4 @@
-//! `mini-raft check --server`: plays simulated clusters of the nodes that this program ships, on all cores.
+//! `mini-raft check --server`: runs simulation tests of the server, on all cores.
 
 use std::collections::BTreeMap;
 use std::io::BufWriter;
