@@ -1,8 +1,9 @@
 // Lectures by hand on a projector. Each answers a question of the class, and its link is replayed elsewhere.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 
-import { assertSafe, becomes, chooseScenario, frame, paused, switchView } from "./page-actions.mjs";
+import { assertSafe, becomes, chooseScenario, frame, paused, switchView, useTool } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PROJECTOR = { fragment: "#projector", viewport: { width: 1280, height: 720 }, reducedMotion: "reduce" };
@@ -100,6 +101,19 @@ pageTest("Figure 8 takes 11 clicks to (c), and 23 through both ends", PROJECTOR,
   await teacher.elect("S5");
   await says(page, "S1, S2 and S3 refuse");
   await replay(page, newProfile, "1/1/1/1/1", "124/124/124/1/13");
+});
+
+pageTest("The lecture in the manual opens as a lecture, and its messages wait", { reducedMotion: "reduce" }, async ({ page }) => {
+  const manual = await readFile(new URL("../../docs/formats.md", import.meta.url), "utf8");
+  const [, example] = manual.match(/### A lecture by hand\n.*?```json(.*?)```/s);
+  await useTool(page, "Library, script and files");
+  await page.locator("[data-opens]").setInputFiles({ name: "lecture.json", mimeType: "application/json", buffer: Buffer.from(example) });
+  await page.locator(".moves").getByText("node-0 times out").waitFor();
+
+  await page.keyboard.press("PageDown");
+  await becomes(page, "node-0", { role: "candidate" });
+  await new Teacher(page).deliver("node-0 → node-1", "node-1 → node-0");
+  await becomes(page, "node-0", { role: "leader" });
 });
 
 pageTest("Break it leaves a rule out of the lecture at Figure 8 (c)", { ...PROJECTOR, fragment: "#s=paper_figure8_e&t=118000&projector" }, async ({ page }) => {
