@@ -50,7 +50,7 @@ jobs:
           rustup toolchain install
           source scripts/env.sh
           cargo install --locked --debug --version "$TRUNK_VERSION" trunk
-      - name: Build the page without make, as the README does
+      - name: Build the page without make, as the quick start does
         shell: pwsh
         run: cargo run --locked --manifest-path web/builder/Cargo.toml -- local
       - name: Build the page with trunk
