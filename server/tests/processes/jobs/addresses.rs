@@ -108,7 +108,7 @@ fn nodes_that_have_moved_one_by_one_move_back_together() {
         site.nodes.kill(home);
         site.start(
             home,
-            &format!("{} {peers} --advertise-url http://{away}:8000", restart(id).replace("0.0.0.0", away)),
+            &format!("{} {peers} --listen {away}:8000 --advertise-url http://{away}:8000", restart(id)),
         );
         site.nodes.until_logged(home, "the cluster knows this node at");
     }

@@ -10,6 +10,13 @@ pub(super) fn job<const N: usize>(heading: &str) -> [String; N] {
         .unwrap_or_else(|found| panic!("{heading:?} has not {N} commands: {found:#?}"))
 }
 
+/// The content of `node.toml`.
+pub(super) fn settings() -> &'static str {
+    let (_, rest) = MANUAL.split_once("```toml\n").expect("the manual shows node.toml");
+    let (settings, _) = rest.split_once("```").expect("the block ends");
+    settings
+}
+
 /// The commands in the `sh` blocks between this heading and the next one, each on one line and without its comment.
 fn commands(heading: &str) -> Vec<String> {
     let (mut is_in_section, mut block, mut script) = (false, None, String::new());

@@ -7,7 +7,7 @@ use std::net::TcpListener;
 use mini_raft_core::replay::Reader;
 use mini_raft_node::storage::{RealFiles, Remembered};
 
-use super::site::MACHINES;
+use super::site::{CONFIG_FLAG, MACHINES};
 use super::{Site, Writer, manual};
 use crate::fixture::{eventually, stderr, until};
 
@@ -221,7 +221,9 @@ fn all_nodes_move_at_once() {
 #[test]
 fn old_flags_do_not_undo_a_move() {
     let mut site = Site::new();
-    let alone = founder_and_joiner(&mut site).replace(" --listen 0.0.0.0:8000", "");
+    let without_listen =
+        "--data /var/lib/mini-raft --peer-secret-file peer-secret --client-token-file client-token";
+    let alone = founder_and_joiner(&mut site).replace(CONFIG_FLAG, without_listen);
     site.nodes.kill(MACHINES[0]);
     site.start(MACHINES[0], &format!("{alone} --advertise-url http://{FIFTH}:8000"));
     site.nodes.until_logged(MACHINES[0], "the cluster knows this node at");
@@ -294,14 +296,8 @@ fn a_node_that_cannot_join_says_why_and_changes_nothing() {
     let right = join("node-3", FOURTH, MACHINES[0]);
     site.done(FOURTH, "mini-raft secret other");
     for (command, why) in [
-        (
-            right.replace("--peer-secret-file peer-secret", "--peer-secret-file other"),
-            "has another peer secret",
-        ),
-        (
-            right.replace("--client-token-file client-token", "--client-token-file other"),
-            "another client token",
-        ),
+        (format!("{right} --peer-secret-file other"), "has another peer secret"),
+        (format!("{right} --client-token-file other"), "another client token"),
         (format!("{right} --cluster other"), "belongs to another cluster"),
         (right.replace("node-3", "node-1"), "choose a free id, such as node-3"),
         (right.replace("node-3", "node-9"), "at most 9 nodes"),
@@ -340,7 +336,7 @@ fn a_node_joins_with_either_token_while_the_token_changes() {
     let mut site = Site::new();
     site.done(FOURTH, "for it in peer-secret client-token new both; do mini-raft secret $it; done");
     site.done(FOURTH, "(cat client-token; echo; cat new) > both");
-    let with = |command: String, file: &str| command.replace("file client-token", &format!("file {file}"));
+    let with = |command: String, file: &str| format!("{command} --client-token-file {file}");
     site.start(MACHINES[0], &with(restart("node-0") + " --peers node-0=http://10.0.0.1:8000", "both"));
     site.start(FOURTH, &with(join("node-3", FOURTH, MACHINES[0]), "new"));
     site.nodes.until_logged(FOURTH, "the join is over");

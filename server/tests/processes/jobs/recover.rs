@@ -21,7 +21,13 @@ use crate::released::{keys_of, without_indexes};
 const A: &str = MACHINES[0];
 const B: &str = MACHINES[1];
 const C: &str = MACHINES[2];
-const FROM_SURVIVOR: &str = "If a majority of the disks is lost";
+
+/// The commands of "Recover from a backup", with the `recover` of "If a majority of the disks is lost".
+fn job_from_survivor() -> [String; 3] {
+    let [recover] = manual::job("If a majority of the disks is lost");
+    let [_, start, join] = manual::job("Recover from a backup");
+    [recover, start, join]
+}
 
 fn json(site: &mut Site, command: &str) -> Value {
     serde_json::from_str(&site.done(A, &format!("{command} --format json"))).expect("JSON")
@@ -129,7 +135,7 @@ fn a_cluster_comes_back_from_a_backup_and_nothing_of_the_old_one_fits_it() {
 
 #[test]
 fn one_restarted_survivor_gives_a_new_cluster_with_all_its_writes() {
-    let [recover, start, join] = manual::job(FROM_SURVIVOR);
+    let [recover, start, join] = job_from_survivor();
     let mut site = Site::with_cluster("");
     let acknowledged = write_until_noted(&mut site);
     MACHINES.iter().for_each(|machine| site.nodes.kill(machine));
@@ -152,8 +158,8 @@ fn one_restarted_survivor_gives_a_new_cluster_with_all_its_writes() {
 
 #[test]
 fn the_history_of_a_contradicted_node_can_be_compared_and_kept() {
-    let ([of_node, of_cluster], [recover, start, _]) =
-        (manual::job("Contradicted entries"), manual::job(FROM_SURVIVOR));
+    let [of_node, of_cluster] = manual::job("Contradicted entries");
+    let [recover, start, _] = job_from_survivor();
     let mut site = Site::with_cluster("");
     let restart = |site: &mut Site, numbers: &[usize]| {
         numbers.iter().for_each(|number| site.start(MACHINES[*number], &Site::first_start(*number)));
@@ -195,7 +201,7 @@ fn the_history_of_a_contradicted_node_can_be_compared_and_kept() {
 
 #[test]
 fn the_directories_of_released_versions_are_recovered() {
-    let [recover, start, _] = manual::job(FROM_SURVIVOR);
+    let [recover, start, _] = job_from_survivor();
     for version in versions() {
         let mut site = Site::new();
         let disks = unpacked(version.join("cluster.tar.xz"));

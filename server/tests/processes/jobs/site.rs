@@ -7,6 +7,7 @@
 //! | `10.0.0.1:8000`, and every other machine `10.0.X.Y` | `127.0.0.1`, with a free port for each machine |
 //! | `0.0.0.0:8000` | the address of the machine that runs the command |
 //! | `/var/lib/` | a folder of the machine that runs the command |
+//! | `--config node.toml` | that machine's copy of the manual's file, with the replacements above |
 //! | `systemctl reload mini-raft` | what `docs/deploy/mini-raft.service` does for it, to the node of that machine |
 //!
 //! All machines share the working directory, as if the operator had copied its files to each.
@@ -27,6 +28,8 @@ use crate::fixture::{
 
 /// The machines of the cluster that the manual starts: those of `node-0`, `node-1` and `node-2`.
 pub(super) const MACHINES: [&str; 3] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
+/// The flag with which a node takes its settings from the manual's file.
+pub(super) const CONFIG_FLAG: &str = "--config node.toml";
 /// The file for systemd.
 const UNIT: &str = include_str!("../../../../docs/deploy/mini-raft.service");
 
@@ -154,11 +157,23 @@ impl Site {
     fn shell(&mut self, machine: &str, command: &str) -> Command {
         let programs = Path::new(PROGRAM).parent().expect("a folder");
         let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap_or_default());
+        let command = self.with_own_settings(machine, command);
         let mut shell = Command::new("bash");
-        shell.args(["-o", "pipefail", "-c", &self.localized(machine, command)]);
+        shell.args(["-o", "pipefail", "-c", &self.localized(machine, &command)]);
         shell.env_clear().env("PATH", path).env("HOME", self.nodes.path(""));
         shell.current_dir(self.nodes.path("")).stdin(Stdio::null());
         shell
+    }
+
+    /// Lets a command read its machine's own `node.toml`, because the machines differ in their ports and folders.
+    fn with_own_settings(&mut self, machine: &str, command: &str) -> String {
+        const OWN_FILE: &str = "/var/lib/node.toml";
+        let file = self.path(machine, OWN_FILE);
+        if command.contains(CONFIG_FLAG) && !file.exists() {
+            let settings = self.localized(machine, manual::settings());
+            fs::write(file, settings).expect("a file");
+        }
+        command.replace(CONFIG_FLAG, &format!("--config {OWN_FILE}"))
     }
 
     /// Replaces the addresses and paths of the examples.
