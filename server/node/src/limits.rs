@@ -1,7 +1,7 @@
 //! The limits of a node's queues, batches and histories.
 //!
 //! Flags set the first three. Real nodes have the defaults of all others, or less if they have little memory.
-//! Simulated clusters draw them small, so that a short run reaches the code for a full queue, batch or history.
+//! Simulation tests draw them small, so that a short run reaches the code for a full queue, batch or history.
 
 /// The limits of a node. Each is at least 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,4 +1,4 @@
-//! The clients of a simulated cluster: who they are while faults strike, and what they check afterwards.
+//! The clients of a simulation test: who they are while faults strike, and what they check afterwards.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! A simulated cluster: its nodes, its faults and its clock.
+//! The cluster of a simulation test: its nodes, its faults and its clock.
 //!
 //! Time goes on in short slices. In each, every process runs on its own; then the network delivers what has
 //! arrived. Nothing arrives in the slice in which it was sent, so the order of the processes does not matter.

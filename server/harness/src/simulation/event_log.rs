@@ -1,4 +1,4 @@
-//! Everything that happens in a simulated cluster, as a hash: two runs with the same one were the same.
+//! Everything that happens in a simulation test, as a hash: two runs with the same one were the same.
 
 use std::fmt::Arguments;
 use std::hash::{DefaultHasher, Hasher};

@@ -1,4 +1,4 @@
-//! The faults that can strike a simulated cluster, and their descriptions.
+//! The faults that a simulation test can inject, and their descriptions.
 
 use std::fmt;
 

@@ -1,7 +1,7 @@
 //! What nodes and clients ask of the system below them: connections, random numbers, other threads, the end of the
 //! process.
 //!
-//! Usually the operating system provides all that. On a thread that plays a simulated cluster, a [`SimulatedMachine`]
+//! Usually the operating system provides all that. On a thread that plays a simulation test, a [`SimulatedMachine`]
 //! does, and a task takes the place of each other thread. So everything above this module is the same code in both
 //! cases.
 

@@ -1,4 +1,5 @@
-//! A copy never touches its original, and the nodes of a move find together: "One cluster" in `docs/design.md`.
+//! A copy never touches its original, and the nodes of a move find together: "A copy of the whole cluster" in
+//! `docs/node-reference.md`.
 
 use std::fs;
 

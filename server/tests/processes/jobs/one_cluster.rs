@@ -1,4 +1,4 @@
-//! The mistakes that could make a second cluster: "One cluster" in `docs/design.md`.
+//! The mistakes that could make a second cluster: "Two clusters at one address" in `docs/node-reference.md`.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! What each fault does to a simulated cluster.
+//! What each fault does to the cluster of a simulation test.
 
 use std::io::ErrorKind;
 

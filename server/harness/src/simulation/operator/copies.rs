@@ -163,7 +163,7 @@ impl Operator {
     }
 
     /// Checks that each node of the original still serves, and that a write to the copy does not reach it. The
-    /// reference checks anyway that these nodes keep one log, and the simulated cluster that none of them ends.
+    /// reference checks anyway that these nodes keep one log, and `SimulatedCluster` that none of them ends.
     async fn check_the_original(&mut self, copies: &Copies) -> Result<()> {
         let value = Bytes::from(self.rng.next_u64().to_string());
         drop(self.client_of(copies).set(KEY_OF_COPY, value, &WriteCondition::Always).await);

@@ -1,4 +1,4 @@
-//! Tells clusters apart, and keeps two of them from serving at the same addresses (`docs/design.md`, "One cluster").
+//! Tells clusters apart, and keeps two of them from serving at the same addresses (`docs/node-reference.md`).
 //!
 //! Nodes that share a secret give each other a signed [`Report`], whatever their clusters are. A node asks for reports
 //! when it starts, when a peer refuses it with the code `other_cluster`, and when a node of another cluster has asked
