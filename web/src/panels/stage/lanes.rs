@@ -111,10 +111,8 @@ fn Link(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, a: u32, b: u32) 
     let display =
         move || [a, b].iter().any(|end| !view.read().geometry.shows(RouteEnd::Node(*end))).then_some("none");
     let crosses_partition = move || view.read().geometry.are_apart(a, b).then_some("true");
-    let highlight = use_shared().highlight;
-    let recedes = move || highlight.read().leaves_out(a) && highlight.read().leaves_out(b);
     view! {
-        <g class="link-line" class:receded=recedes display=display data-apart=crosses_partition data-cuts=move || cuts.get().name() data-idle=has_end_down>
+        <g class="link-line" display=display data-apart=crosses_partition data-cuts=move || cuts.get().name() data-idle=has_end_down>
             <Lane view focused cuts from=a to=b/>
             <Lane view focused cuts from=b to=a/>
         </g>
