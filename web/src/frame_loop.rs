@@ -11,7 +11,7 @@ use mini_raft_presenter::session::{Download, PageSession, WorkerTask};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
-use crate::browser::{self, Connection, WebWorker};
+use crate::browser::{self, Connection, FirstSight, WebWorker};
 use crate::navigation::Navigation;
 use crate::panels::stage::{Animation, movement};
 use crate::state::{Dialog, Dialogs, Dispatcher, Preferences, Refresh, RunHandle, use_dialogs, use_shared};
@@ -42,6 +42,7 @@ pub fn start(
         connection,
         dialogs: use_dialogs(),
         navigation: Navigation::start(run, dispatcher, connection),
+        first_sight: FirstSight::watch(),
         worker: None,
         news,
         animation: Animation::avoiding(use_shared().stage_words),
@@ -147,6 +148,7 @@ struct FrameLoop {
     connection: Connection,
     dialogs: Dialogs,
     navigation: Navigation,
+    first_sight: FirstSight,
     worker: Option<WebWorker>,
     news: RwSignal<String>,
     animation: Animation,
@@ -189,7 +191,10 @@ impl FrameLoop {
         let started_ms = clock.as_ref().map_or(0.0, web_sys::Performance::now);
         let out_of_time = || clock.as_ref().is_some_and(|clock| clock.now() - started_ms > ADVANCE_MS_MAX);
         session.read_recording(out_of_time);
-        session.advance(elapsed_ms, out_of_time);
+        // Only the time waits for the reader. The run counts as playing meanwhile, so the first sight overrides no pause.
+        if self.first_sight.check() {
+            session.advance(elapsed_ms, out_of_time);
+        }
         self.navigation.follow_session(session);
         // Old notices and faded messages disappear, and the servers move towards their places on the stage.
         session.player.expire(now_ms);
@@ -226,14 +231,16 @@ impl FrameLoop {
     }
 
     /// Asks for as few frames as possible, so that a paused or hidden page does not drain the battery.
-    fn next_frame(&self, session: &PageSession, is_text_waiting: bool) -> NextFrame {
+    fn next_frame(&mut self, session: &PageSession, is_text_waiting: bool) -> NextFrame {
         if document().hidden() {
             return NextFrame::Idle;
         }
-        if session.player.is_playing() || session.is_reading() || session.player.stage.is_gliding() {
+        let is_advancing = session.player.is_playing() && self.first_sight.check();
+        if is_advancing || session.is_reading() || session.player.stage.is_gliding() {
             return NextFrame::Frame;
         }
-        let has_work_left = session.player.has_expiring()
+        let has_work_left = session.player.is_playing()
+            || session.player.has_expiring()
             || is_text_waiting
             || self.speaker.is_waiting()
             || self.is_backfill_due(session);

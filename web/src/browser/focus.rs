@@ -7,7 +7,7 @@ use leptos::task::spawn_local;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, FocusOptions, HtmlElement};
 
-use super::{delay, find, find_all, listen, reveal};
+use super::{delay, find, find_all, is_in_frame, listen, reveal};
 
 /// The stage. It gets the focus only in place of an element that disappears.
 const STAGE: &str = ".stage-svg";
@@ -24,6 +24,11 @@ const FALLBACKS: [(&str, &str); 7] = [
 ];
 /// The elements that the space bar may press.
 const CONTROLS: &str = "button, a, summary, select, input, [role=tab]";
+
+/// Whether the page may move the focus. In a frame, it never takes the focus from the page around it.
+pub fn may_take_focus() -> bool {
+    !is_in_frame() || document().has_focus().unwrap_or(false)
+}
 
 /// Moves the focus to the first element that matches the selector. Opens the `<details>` that contains it, if any.
 pub fn focus(selector: &str) {
@@ -117,6 +122,9 @@ fn move_focus(selector: &str, is_rescue: bool) {
 }
 
 fn give_focus(element: &HtmlElement, scrolls: bool) {
+    if !may_take_focus() {
+        return;
+    }
     // The browser would ignore what is pinned, and scroll the page around a frame too.
     let options = FocusOptions::new();
     options.set_prevent_scroll(true);

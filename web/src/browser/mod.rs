@@ -6,6 +6,7 @@
 mod address;
 mod clipboard;
 mod files;
+mod first_sight;
 mod focus;
 mod forms;
 mod http;
@@ -34,9 +35,10 @@ pub use self::address::{
 };
 pub use self::clipboard::copy;
 pub use self::files::{download, on_file};
+pub use self::first_sight::FirstSight;
 pub use self::focus::{
     catch_focus, focus, focus_beside, focus_first_once_drawn, focus_once_drawn, focus_without_scrolling,
-    follow_focus,
+    follow_focus, may_take_focus,
 };
 pub use self::forms::submit_forms;
 pub use self::image_export::{PictureFormat, save_picture};

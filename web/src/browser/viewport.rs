@@ -134,6 +134,12 @@ fn scroll_padding(scroller: &Element, side: &str, room: f64) -> f64 {
     unit * padding.trim_end_matches(['%', 'p', 'x']).parse().unwrap_or(0.0)
 }
 
+/// Whether `visibility` or `opacity` hides an element, which keeps its place all the same.
+pub(super) fn is_made_invisible(element: &Element) -> bool {
+    let is_hidden = computed(element, "visibility").as_deref() == Some("hidden");
+    is_hidden || ancestors(element).any(|outer| number(&outer, "opacity") == Some(0.0))
+}
+
 /// Returns the element and all that contain it, from the inside out.
 fn ancestors(element: &Element) -> impl Iterator<Item = Element> {
     std::iter::successors(Some(element.clone()), |element| element.parent_element())

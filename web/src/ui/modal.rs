@@ -3,9 +3,10 @@
 use leptos::html;
 use leptos::prelude::*;
 use mini_raft_presenter::t;
-use web_sys::MouseEvent;
+use web_sys::{HtmlDialogElement, MouseEvent};
 
 use super::english::stays_english;
+use crate::browser;
 use crate::state::{Dialog, effect, use_dialogs};
 
 /// Returns the node for the element of this dialog, which opens and closes with it.
@@ -16,13 +17,20 @@ pub fn dialog_element(which: Dialog) -> NodeRef<html::Dialog> {
         let wanted = dialogs.is_open(which);
         let Some(dialog) = dialog.get() else { return };
         if wanted && !dialog.open() {
-            // This fails only if the dialog is not in the document.
-            let _ = dialog.show_modal();
+            show(&dialog);
         } else if !wanted && dialog.open() {
             dialog.close();
         }
     });
     dialog
+}
+
+fn show(dialog: &HtmlDialogElement) {
+    // The browser moves the focus into a dialog that opens, unless the dialog is inert.
+    dialog.set_inert(!browser::may_take_focus());
+    // This fails only if the dialog is not in the document.
+    let _ = dialog.show_modal();
+    dialog.set_inert(false);
 }
 
 /// Whether a dialog's click event comes from its backdrop. Such a click has the dialog itself as its target. All other

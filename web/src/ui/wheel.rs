@@ -2,6 +2,9 @@
 
 use web_sys::WheelEvent;
 
+use super::handler_of;
+use crate::browser;
+
 /// Zoom for each pixel that a wheel turns, as a natural logarithm.
 const TURN: f64 = 0.002;
 /// Zoom for each pixel of a pinch, as a natural logarithm. Browsers report a pinch as a wheel event with Ctrl held.
@@ -29,14 +32,22 @@ pub struct WheelTurn {
 }
 
 /// Returns the effect of a wheel event, and keeps the page from scrolling.
-pub fn wheel_turn(event: &WheelEvent) -> WheelTurn {
+///
+/// In a frame, a reader must be able to scroll past the view. So this returns `None` there, and lets the page scroll,
+/// unless the event is a pinch or the view has the focus.
+pub fn wheel_turn(event: &WheelEvent) -> Option<WheelTurn> {
+    let is_pinch = event.ctrl_key() || event.meta_key();
+    let has_focus = handler_of(event).matches(":focus-within").unwrap_or(false);
+    if browser::is_in_frame() && !is_pinch && !has_focus {
+        return None;
+    }
     event.prevent_default();
     let unit = match event.delta_mode() {
         WheelEvent::DOM_DELTA_LINE => LINE_PX,
         WheelEvent::DOM_DELTA_PAGE => PAGE_PX,
         _ => 1.0,
     };
-    turn_of((event.delta_x() * unit, event.delta_y() * unit), event.ctrl_key() || event.meta_key())
+    Some(turn_of((event.delta_x() * unit, event.delta_y() * unit), is_pinch))
 }
 
 fn turn_of((right, down): (f64, f64), is_pinch: bool) -> WheelTurn {

@@ -33,7 +33,7 @@ pub(super) struct PointerState {
 impl DiagramState {
     /// Zooms around the pointer for a pinch or with Ctrl. Otherwise the wheel moves the diagram in time.
     pub(super) fn turn_wheel(self, event: &WheelEvent) {
-        let turn = wheel_turn(event);
+        let Some(turn) = wheel_turn(event) else { return };
         if turn.is_pinch {
             let part = self.part_at(position_in_handler(event).y);
             // After zooming, the pointer is over something else.

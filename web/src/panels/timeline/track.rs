@@ -52,7 +52,7 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
     // A key or a link can remove the strip from under the pointer, which then reports no release.
     on_cleanup(release);
     let on_wheel = move |event: WheelEvent| {
-        let turn = wheel_turn(&event);
+        let Some(turn) = wheel_turn(&event) else { return };
         match turn.pan {
             (0.0, _) => state.zoom(turn.zoom, state.moment_at(&event)),
             (right, _) => state.pan(right),

@@ -1,0 +1,177 @@
+// In a frame, the page is a good guest: it plays only once it is seen, and leaves the wheel and the focus to its host.
+
+import assert from "node:assert/strict";
+
+import { eventually, focusReaches, pageTest } from "./harness.mjs";
+import { frame, passes, paused, time } from "./page-actions.mjs";
+import { serveSite } from "./static-server.mjs";
+
+const PLAYS = "#s=default&t=0&embed=stage,logs&play";
+const PAUSED = "#s=default&t=3000000&embed=stage,side";
+const FAR_DOWN = "margin-top: 2000px";
+const ORIGINS = ["the same origin", "another origin"];
+
+/**
+ * Defines a test on a long page with a text field, which has the focus, and a slide with this style. The slide has the
+ * page in a frame. `body` gets the host as `page`, and the frame as `inner`.
+ */
+function guestTest(name, { link, style = "", origin = ORIGINS[0], ...options }, body) {
+  const isForeign = origin !== ORIGINS[0];
+  // Chromium reports each popover with `autofocus` in a frame of another origin, even a closed one.
+  const allow = isForeign ? [/^other host: http:\/\/localhost:/, /Blocked autofocusing/] : [];
+  pageTest(name, { open: false, allow, ...options }, async ({ page, context, site }) => {
+    const host = isForeign ? await serveSite() : site;
+    const source = (site.url + link).replaceAll("&", "&amp;");
+    const html = `<!doctype html><link rel="icon" href="data:,"><body style="margin: 0; height: 5000px; overflow-x: hidden">
+      <input aria-label="Comment"><script>document.querySelector("input").focus()</script>
+      <section style="${style}"><iframe src="${source}" width="1140" height="800" frameborder="0"></iframe></section>`;
+    host.answerOnce("blog.html", html);
+    try {
+      await page.goto(`${isForeign ? host.url.replace("127.0.0.1", "localhost") : host.url}blog.html`);
+      const inner = await (await page.locator("iframe").elementHandle()).contentFrame();
+      await inner.locator(".page").waitFor({ state: "attached" });
+      await body({ page, context, inner });
+    } finally {
+      if (isForeign) await host.close();
+    }
+  });
+}
+
+/** Lets the host draw so many frames that its guest would have acted by then. A hidden guest may get no frames itself. */
+async function linger(page) {
+  for (let count = 0; count < 10; count++) await frame(page);
+}
+
+const setSlideStyle = (page, style) => page.locator("section").evaluate((slide, style) => (slide.style.cssText = style), style);
+const scrolled = (page) => page.evaluate(() => scrollY);
+
+const HIDING_PLACES = [
+  { place: "far down a page", style: FAR_DOWN, origins: ORIGINS },
+  { place: "with only its edge in the window", style: "margin-top: 800px" },
+  { place: "on a slide with display: none", style: "display: none", origins: ORIGINS },
+  { place: "on a slide beside the window", style: "translate: 100vw" },
+  // A host of another origin does not tell the page of these two.
+  { place: "on a slide with visibility: hidden", style: "visibility: hidden" },
+  { place: "on a slide with opacity: 0", style: "opacity: 0" },
+];
+
+for (const { place, style, origins = [ORIGINS[0]] } of HIDING_PLACES) {
+  for (const origin of origins) {
+    guestTest(`In a frame of ${origin}, a run ${place} begins when it is first seen`, { link: PLAYS, style, origin }, async ({ page, inner }) => {
+      await linger(page);
+      assert.equal(await time(inner), 0);
+      if (style === FAR_DOWN) await page.mouse.wheel(0, 2000);
+      else await setSlideStyle(page, "");
+      await passes(inner, 5, 0);
+    });
+  }
+}
+
+guestTest("Neither the first sight nor a later one overrides a pause", { link: PLAYS, style: FAR_DOWN }, async ({ page, inner }) => {
+  // A real click would bring the frame into sight.
+  await inner.getByRole("button", { name: "Pause", exact: true }).dispatchEvent("click");
+  await paused(inner);
+  for (const style of ["", "display: none", ""]) {
+    await setSlideStyle(page, style);
+    await linger(page);
+  }
+  await paused(inner);
+  assert.equal(await time(inner), 0);
+});
+
+guestTest("A reader who uses a frame starts its run, even if its middle is out of sight", { link: PLAYS, style: "margin-top: 800px" }, async ({ page, inner }) => {
+  await page.mouse.click(20, 880);
+  await passes(inner, 5, 0);
+});
+
+const WHEEL_VIEWS = [
+  { name: "timeline", target: ".time-track", span: "[data-timeline]" },
+  { name: "diagram", target: "[data-diagram]", span: "[data-diagram]" },
+];
+
+/** Opens the diagram, and returns the middle of the element in the host's window. */
+async function middleOf(inner, selector) {
+  await inner.getByRole("tab", { name: "Diagram" }).dispatchEvent("click");
+  await inner.locator("[data-diagram]").waitFor();
+  await frame(inner);
+  const { x, y, width, height } = await inner.locator(selector).boundingBox();
+  return { x: x + width / 2, y: y + height / 2 };
+}
+
+for (const { name, target, span } of WHEEL_VIEWS) {
+  for (const origin of ORIGINS) {
+    guestTest(`In a frame of ${origin}, the ${name} takes the wheel only with Ctrl or the focus`, { link: PAUSED, origin }, async ({ page, inner }) => {
+      const shownSpan = () => inner.locator(span).evaluate(({ dataset }) => `${dataset.fromUs} ${dataset.toUs}`);
+      const assertTakesWheel = async () => {
+        const before = await shownSpan();
+        await page.mouse.wheel(0, -100);
+        await eventually(inner, "another span", ([span, before]) => {
+          const { fromUs, toUs } = document.querySelector(span).dataset;
+          return `${fromUs} ${toUs}` !== before;
+        }, [span, before]);
+        assert.equal(await scrolled(page), 10);
+      };
+      const { x, y } = await middleOf(inner, target);
+      const first = await shownSpan();
+      await page.mouse.move(x, y);
+      await page.mouse.wheel(0, 10);
+      await eventually(page, "the host has scrolled", () => scrollY === 10);
+      assert.equal(await shownSpan(), first);
+
+      // The browser sends the wheel to the same element until the pointer moves.
+      await page.mouse.move(x + 30, y - 10);
+      await page.keyboard.down("Control");
+      await assertTakesWheel();
+      await page.keyboard.up("Control");
+
+      await page.mouse.click(x, y - 10);
+      await focusReaches(inner, target);
+      await assertTakesWheel();
+    });
+  }
+
+  guestTest(`A finger scrolls past the ${name} in a frame`, { link: PAUSED, hasTouch: true }, async ({ page, context, inner }) => {
+    const { x, y } = await middleOf(inner, target);
+    const device = await context.newCDPSession(page);
+    await device.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x, y }] });
+    for (const up of [20, 40, 60, 80]) await device.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [{ x, y: y - up }] });
+    await device.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+    await eventually(page, "the host has scrolled", () => scrollY > 0);
+  });
+}
+
+const OPENINGS = [
+  { what: "The list of questions", link: "#faq&embed=stage,logs", ready: ".faq-search input", origins: ORIGINS },
+  { what: "The dialog for typed logs", link: "#logs=2,1&embed=stage,logs", ready: "#typed-text" },
+  { what: "An answer", link: "#faq=split-brain&embed=stage,logs", ready: "#faq-question" },
+  { what: "A lesson", link: "#questions=1.1&embed=stage,logs", ready: ".lesson-question" },
+];
+
+for (const { what, link, ready, origins = [ORIGINS[0]] } of OPENINGS) {
+  for (const origin of origins) {
+    // Only a part of the frame is in the window, so a move of the focus would scroll the host too.
+    guestTest(`${what} in a frame of ${origin} leaves the focus to its host`, { link, style: "margin-top: 820px", origin }, async ({ page, inner }) => {
+      await inner.locator(ready).waitFor();
+      await linger(page);
+      await page.keyboard.type("Hello");
+      assert.equal(await page.getByLabel("Comment").inputValue(), "Hello");
+      assert.equal(await scrolled(page), 0);
+    });
+  }
+}
+
+guestTest("A reader can search an embedded list of questions, and the focus then follows", { link: OPENINGS[0].link }, async ({ page, inner }) => {
+  await inner.locator(".faq-search input").click();
+  await page.keyboard.type("split brain");
+  await page.keyboard.press("Enter");
+  await focusReaches(inner, "#faq-question");
+});
+
+guestTest("An embedded question offers the way back from an earlier moment", { link: "#questions=1.4&embed=stage,logs" }, async ({ page, inner }) => {
+  await inner.locator(".lesson-question").waitFor();
+  const moment = await time(inner);
+  await inner.locator(".stage-svg").focus();
+  await page.keyboard.press("ArrowLeft");
+  await inner.getByRole("button", { name: "Back to the question" }).click();
+  await inner.locator(`[data-clock][data-time-us="${moment}"]`).waitFor({ state: "attached" });
+});
