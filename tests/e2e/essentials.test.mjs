@@ -1,10 +1,13 @@
 // What every visitor does. `make test` runs only this file, so it must stay short.
 
 import assert from "node:assert/strict";
+import { basename } from "node:path";
 
-import { pageTest } from "./harness.mjs";
+import { eventuallyAsync, pageTest } from "./harness.mjs";
 import { card, pageIs, press, proceed, says } from "./lesson-actions.mjs";
+import { assertOldWorkerIsRemoved, leaveOldWorker } from "./old-worker.mjs";
 import { NODES, assertSafe, becomes, choose, cutIs, holds, leader, nodes, pause, play, pointOnLane, send, speed } from "./page-actions.mjs";
+import { DIST } from "./static-server.mjs";
 
 const VISITOR = { firstVisit: true, viewport: { width: 1366, height: 650 } };
 
@@ -49,4 +52,25 @@ pageTest("A student answers the question of the first lesson, and solves its tas
   await says(page, "Solved.");
   await proceed(page);
   await pageIs(page, "idea");
+});
+
+/** `make test` runs this file on the page of `make serve`, and `make e2e` on the published page. */
+const IS_PAGE_OF_MAKE_SERVE = basename(DIST) === "serve";
+// The browser asks for a new version of the old worker, which `make serve` does not have.
+const OLD_WORKER = { open: false, fragment: "#s=default&t=1000000", allow: [/^404: .*\/sw\.js\?old$/] };
+
+pageTest("The page of make serve removes an old offline worker, a published page replaces it, and both save a file", OLD_WORKER, async (given) => {
+  const { page, site, openPage } = given;
+  await leaveOldWorker(page, site);
+  await openPage();
+  if (IS_PAGE_OF_MAKE_SERVE) {
+    await assertOldWorkerIsRemoved(page);
+  } else {
+    await eventuallyAsync(page, "the page's own worker is active", async () => {
+      const { active } = await navigator.serviceWorker.ready;
+      return !active.scriptURL.endsWith("?old");
+    });
+  }
+  await page.getByRole("button", { name: "Share and save" }).click();
+  await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Save as one file" }).click()]);
 });

@@ -2,24 +2,22 @@
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { readdir, rm, writeFile } from "node:fs/promises";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
 import { launchBrowser } from "./browser.mjs";
-import { DIST } from "./static-server.mjs";
+import { assertOldWorkerIsRemoved, leaveOldWorker } from "./old-worker.mjs";
+import { DIST, serveSite } from "./static-server.mjs";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 /** How long to wait for the page, or for a build that has nothing to compile. */
 const TIMEOUT_MS = 300_000;
 
-test("trunk serve shows a working page, reloads it when the lessons change, and leaves dist/ alone", async (context) => {
+test("trunk serve shows a working page, removes an old offline worker, reloads when the lessons change, and leaves dist/ alone", async (context) => {
   const filesInDist = () => readdir(DIST).catch(() => []);
   const before = await filesInDist();
-  const url = await startTrunk(context);
   const browser = await launchBrowser();
   context.after(() => browser.close());
   const page = await browser.newPage();
@@ -27,9 +25,15 @@ test("trunk serve shows a working page, reloads it when the lessons change, and 
   const exceptions = [];
   page.on("pageerror", (error) => exceptions.push(error));
 
+  const earlierSite = await serveSite({ path: "/" });
+  const { url } = earlierSite;
+  await leaveOldWorker(page, earlierSite).finally(earlierSite.close);
+  await startTrunk(context, new URL(url).port);
+
   await page.goto(url);
   await page.locator("[data-node][data-role=leader]").first().waitFor();
   assert.ok(await page.evaluate(() => document.styleSheets[0]?.cssRules.length), "the hook adds the style sheet");
+  await assertOldWorkerIsRemoved(page);
 
   // No crate includes this file, so the second build compiles nothing.
   const file = join(ROOT, "lessons", "trunk-test.txt");
@@ -51,9 +55,8 @@ test("trunk serve shows a working page, reloads it when the lessons change, and 
   assert.deepEqual(await filesInDist(), before);
 });
 
-/** Runs `trunk serve` until the test ends. Returns its address once it has built the page. */
-async function startTrunk(context) {
-  const port = await freePort();
+/** Runs `trunk serve` on this port until the test ends. Returns once it has built the page. */
+async function startTrunk(context, port) {
   const options = ["--locked", "--skip-version-check", "--port", port];
   const trunk = spawn("trunk", ["serve", ...options], { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
   context.after(() => trunk.kill());
@@ -67,13 +70,4 @@ async function startTrunk(context) {
       if (output.includes("server listening")) resolve();
     });
   });
-  return `http://127.0.0.1:${port}/`;
-}
-
-async function freePort() {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address();
-  await once(server.close(), "close");
-  return String(port);
 }

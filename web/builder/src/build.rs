@@ -16,7 +16,7 @@ use crate::cargo::{cargo, target_folder};
 use crate::compress::compress_all;
 use crate::effort::Effort;
 use crate::files::{create_empty, read, write, write_named};
-use crate::finish::finish;
+use crate::finish::{Purpose, finish};
 use crate::html::{Tag, replace, tags};
 use crate::program::PROGRAM;
 use crate::repository::repository_address;
@@ -36,19 +36,19 @@ impl Effort {
 
 /// Builds a page that may travel over a network.
 pub(crate) fn build_compressed(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
-    build(root, folder, effort)?;
+    build(root, folder, effort, Purpose::Publication)?;
     compress_all(root, folder, effort)
 }
 
 /// Builds the page for a browser on this machine, where compression would only cost time. Returns its folder.
 pub(crate) fn build_local(root: &Path) -> Result<PathBuf> {
     let folder = target_folder(root)?.join("serve");
-    build(root, &folder, Effort::Quick)?;
+    build(root, &folder, Effort::Quick, Purpose::Development)?;
     Ok(folder)
 }
 
 /// Builds the page into `folder`, and deletes everything that was in it before.
-fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
+fn build(root: &Path, folder: &Path, effort: Effort, purpose: Purpose) -> Result<()> {
     // A broken catalogue or a wrong address is reported before the long wait for the compiler.
     languages::read_all(root)?;
     let repository = repository_address()?;
@@ -65,7 +65,7 @@ fn build(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
     }
     changes.sort_by_key(|(span, _)| span.start);
     write(&folder.join("index.html"), &replace(&html, changes))?;
-    finish(root, folder, repository.as_deref())
+    finish(root, folder, repository.as_deref(), purpose)
 }
 
 /// Compiles the program, and returns the path of its file.

@@ -18,17 +18,28 @@ use crate::style::add_style;
 /// after it.
 const POLICY_MARKER: &str = "<!-- The Content-Security-Policy comes here";
 
+/// Who will open a page, which decides whether it works offline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    /// A host or a node serves the page. It has the offline worker.
+    Publication,
+    /// `make serve` or `trunk serve` does. The page has no worker, and removes one that it finds.
+    Development,
+}
+
 /// Finishes the page in `folder`, which trunk or [`crate::build`] has built.
-pub(crate) fn finish(root: &Path, folder: &Path, repository: Option<&str>) -> Result<()> {
+pub(crate) fn finish(root: &Path, folder: &Path, repository: Option<&str>, purpose: Purpose) -> Result<()> {
     add_style(root, folder)?;
     add_program(root, folder, repository)?;
+    add_offline_script(root, folder, purpose)?;
     let page = folder.join("index.html");
-    let html = add_offline_script(&read(&page)?, root, folder)?;
-    let mut html = add_policy(html)?;
+    let mut html = add_policy(read(&page)?)?;
     let address = folder_address(env::var(ADDRESS).ok().as_deref())?;
     add_picture(&mut html, address.as_deref(), root, folder)?;
     write(&page, &without_comments(&html))?;
-    write_offline_worker(root, folder)?;
+    if purpose == Purpose::Publication {
+        write_offline_worker(root, folder)?;
+    }
     // These come after the worker, which would download them all for every visitor.
     add_questions(root, folder, Addresses { page: address.as_deref(), repository })
 }
@@ -38,11 +49,18 @@ pub(crate) fn is_for_trunk_serve(html: &str) -> bool {
     html.contains("__TRUNK_ADDRESS__")
 }
 
-/// Adds the script that starts the worker of [`write_offline_worker`].
-fn add_offline_script(html: &str, root: &Path, folder: &Path) -> Result<String> {
-    let name = write_named(folder, "offline", "js", &read(&root.join("web/offline/register.js"))?)?;
+/// Adds the script that starts the offline worker, or the one that removes it.
+///
+/// Call this after [`add_program`], which makes every script that it finds a part of a saved file.
+pub(crate) fn add_offline_script(root: &Path, folder: &Path, purpose: Purpose) -> Result<()> {
+    let source = match purpose {
+        Purpose::Publication => "web/offline/register.js",
+        Purpose::Development => "web/offline/unregister.js",
+    };
+    let name = write_named(folder, "offline", "js", &read(&root.join(source))?)?;
     let script = format!("<script type=\"module\" src=\"./{name}\"></script>\n  </head>");
-    Ok(html.replacen("</head>", &script, 1))
+    let page = folder.join("index.html");
+    write(&page, &read(&page)?.replacen("</head>", &script, 1))
 }
 
 /// Adds the policy. It allows inline scripts, such as the one that starts the wasm, by their hashes.
@@ -102,28 +120,47 @@ fn write_offline_worker(root: &Path, folder: &Path) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use std::path::PathBuf;
     use std::{env, fs, process};
 
-    use super::{finish, read};
+    use super::{Purpose, finish, read};
     use crate::root;
 
     const BUILT: &str = "<html><head>\n<!-- The Content-Security-Policy comes here. -->\n\
         <!-- The scripts that start the program come here. -->\n\
         <!-- The style sheet comes here. -->\n\
         <script type=\"module\">start()</script>\n<script src=\"./one-file-1.js\"></script>\n</head>\n\
+        <!-- The titles of the lessons and the questions come here. -->\n\
         <!-- The recorded beginning of Play comes here. --></html>\n";
 
-    #[test]
-    fn a_finished_page_has_one_style_sheet_a_policy_and_a_worker_that_knows_every_file() {
-        let folder = env::temp_dir().join(format!("mini-raft-page-builder-{}", process::id()));
-        let folder = folder.as_path();
-        fs::create_dir(folder).unwrap();
+    /// Returns the folder of a small page that is finished for this purpose.
+    fn finished_page(purpose: Purpose) -> PathBuf {
+        let folder = env::temp_dir().join(format!("mini-raft-page-builder-{purpose:?}-{}", process::id()));
+        fs::create_dir(&folder).unwrap();
         fs::write(folder.join("index.html"), BUILT).unwrap();
         fs::write(folder.join("mini-raft-web_bg.wasm"), [0; 1000]).unwrap();
         fs::write(folder.join("mini-raft-web.js"), "").unwrap();
         fs::write(folder.join("one-file-1.js"), "start()").unwrap();
-        finish(&root(), folder, Some("https://example.org/me/raft")).unwrap();
+        finish(&root(), &folder, Some("https://example.org/me/raft"), purpose).unwrap();
+        folder
+    }
 
+    #[test]
+    fn a_page_for_development_removes_the_worker_and_keeps_that_script_out_of_a_saved_file() {
+        let folder = finished_page(Purpose::Development);
+        assert!(!folder.join("sw.js").exists());
+        let html = read(&folder.join("index.html")).unwrap();
+        let (_, rest) = html.split_once("<script type=\"module\" src=\"./").unwrap();
+        let (script, _) = rest.split_once('"').unwrap();
+        assert!(read(&folder.join(script)).unwrap().contains(".unregister()"));
+        assert_eq!(html.matches(script).count(), 1, "{html}");
+        fs::remove_dir_all(folder).unwrap();
+    }
+
+    #[test]
+    fn a_finished_page_has_one_style_sheet_a_policy_and_a_worker_that_knows_every_file() {
+        let folder = finished_page(Purpose::Publication);
+        let folder = folder.as_path();
         let mut names: Vec<String> = fs::read_dir(folder)
             .unwrap()
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())

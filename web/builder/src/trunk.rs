@@ -9,7 +9,7 @@ use anyhow::{Context, Result};
 use crate::compress::compress_all;
 use crate::effort::Effort;
 use crate::files::{create_empty, files_in, read};
-use crate::finish::{finish, is_for_trunk_serve};
+use crate::finish::{Purpose, add_offline_script, finish, is_for_trunk_serve};
 use crate::program::add_program;
 use crate::questions::{Addresses, add_questions};
 use crate::repository::repository_address;
@@ -31,7 +31,9 @@ pub(crate) fn post_build(root: &Path) -> Result<()> {
     if variable("TRUNK_PROFILE")? != "release" {
         return complete_debug_page(root, &page, repository.as_deref());
     }
-    finish(root, &page, repository.as_deref())?;
+    let is_served = is_for_trunk_serve(&read(&page.join("index.html"))?);
+    let purpose = if is_served { Purpose::Development } else { Purpose::Publication };
+    finish(root, &page, repository.as_deref(), purpose)?;
     compress_all(root, &page, Effort::Full)?;
     publish(root, &page, variable("TRUNK_DIST_DIR")?.as_ref())
 }
@@ -40,6 +42,7 @@ pub(crate) fn post_build(root: &Path) -> Result<()> {
 fn complete_debug_page(root: &Path, page: &Path, repository: Option<&str>) -> Result<()> {
     add_style(root, page)?;
     add_program(root, page, repository)?;
+    add_offline_script(root, page, Purpose::Development)?;
     add_questions(root, page, Addresses { page: None, repository })
 }
 
