@@ -15,8 +15,8 @@ const WASM = (await readdir(DIST)).find((name) => name.endsWith(".wasm"));
 /** These tests start servers of their own. */
 const OWN_SERVER = /^other host: http:\/\/127\.0\.0\.1:/;
 
-// The browser throws an exception without a text for each reader of a download that breaks off.
-const broken = { open: false, allow: [OWN_SERVER, /ERR_/, /^exception: $/] };
+// The second download fails too, because the server is gone by then.
+const broken = { open: false, allow: [OWN_SERVER, /ERR_/, /^exception: TypeError: Failed to fetch/] };
 
 pageTest("The page shows how much of a compressed program has arrived, and what to do if the rest does not", broken, async (given) => {
   const { page, site } = given;

@@ -1,7 +1,7 @@
-// Downloads the wasm program and the language, starts the program, shows the progress, and says why if the page cannot
-// start or has crashed. The script is separate from the wasm, because the wasm may be what fails. It uses only syntax
-// that old browsers understand. web/builder/src/program.rs puts it into the head of the page, and one-file.js into that
-// of a saved file.
+// Downloads the wasm program and the language, starts the program, shows the progress and something to read, and says
+// why if the page cannot start or has crashed. The script is separate from the wasm, because the wasm may be what fails.
+// It uses only syntax that old browsers understand. web/builder/src/program.rs puts it into the head of the page, and
+// one-file.js into that of a saved file.
 
 (function () {
   /** The URL and the size of the program. A saved file has neither: one-file.js unpacks its program. */
@@ -10,7 +10,7 @@
   var repository = document.currentScript.dataset.repository;
   var root = document.documentElement;
   /** The languages besides English. Each gets the `text` of its catalogue when that arrives. A saved file has it. */
-  var languages = JSON.parse(document.getElementById("languages").text);
+  var languages = [];
   /** How long the page waits for its language when it waits for nothing else, in milliseconds. */
   var LANGUAGE_TIMEOUT_MS = 5000;
   var startLanguageTimeout = function () {};
@@ -18,13 +18,22 @@
   var complaint = "";
   /** Of all features that the page needs, browsers got this one last. */
   var isTooOld = !("popover" in HTMLElement.prototype);
+  /** `pandoc --embed-resources` puts the HTML of a frame into its address, and leaves the other files behind. */
+  var isCopyWithoutFiles = Boolean(file.program) && location.protocol === "data:";
   /** The message, if there is one: its title and its advice in English, and the reason of a crash. */
-  var problem = obstacle();
+  var problem;
+  /** The latest attempt to download the program: see `beginDownload`. */
+  var download;
   /** The part of the program that has arrived, from 0 to 1. */
   var progress = 0;
   /** Called once if the program cannot start. */
   var giveUp = function () {};
 
+  // This comes first, so that it reports a failure of the steps below too.
+  listenForFailures();
+  anticipateLook();
+  problem = obstacle();
+  languages = JSON.parse(document.getElementById("languages").text);
   // The oldest browsers get their advice in English.
   if (window.fetch) window.languages = { list: languages, first: firstLanguage(), find: languageWith, load: load, translate: translate };
   if (problem) {
@@ -35,7 +44,6 @@
     window.firstRequest.response.then(playAnimation);
     document.addEventListener("click", markTappedServer);
   }
-  anticipateLook();
 
   /** Returns why the page cannot start, as a title and advice. Returns nothing if it can. */
   function obstacle() {
@@ -43,6 +51,12 @@
       return [
         phrase("The page was opened as a file."),
         phrase("This one needs a web server. Start one in its folder, for example with “python3 -m http.server”, and open the address that it names. There, Share makes a file that needs none."),
+      ];
+    }
+    if (isCopyWithoutFiles) {
+      return [
+        phrase("This is a copy of the page without its program."),
+        phrase("If pandoc has made this document, add data-external=\"1\" to its iframe, and run pandoc again."),
       ];
     }
     if (isTooOld) {
@@ -65,35 +79,72 @@
    * program runs, and with nothing if it cannot start.
    */
   function prepare() {
-    var copy, onSettled;
-    var response = file.program && fetch(file.program).then(function (response) {
-      if (!response.ok) throw new Error(file.program + ": " + response.status);
-      copy = response.clone();
-      count(response.clone().body.getReader(), Number(file.bytes));
-      return response;
+    var onSettled;
+    var running = new Promise(function (resolve) {
+      onSettled = resolve;
     });
     giveUp = function (error) {
       onSettled();
-      startLanguageTimeout();
       // The host may have sent a wrong file, which the browser's own cache would keep for the next visit.
       var module = document.querySelector("link[rel=modulepreload]");
       var suspect = error instanceof WebAssembly.CompileError ? file.program : module && module.href;
       if (file.program && suspect) fetch(suspect, { cache: "reload" }).then(discard).catch(function () {});
     };
+    if (file.program) download = beginDownload("default");
     return {
       url: file.program && new URL(file.program, location.href).href,
-      running: new Promise(function (resolve) {
-        onSettled = resolve;
-      }),
+      running: running,
       start: function (init, unpacked) {
-        init({ module_or_path: unpacked || response }).then(function (wasm) {
+        var starting = unpacked ? init({ module_or_path: unpacked }) : startFromDownload(init);
+        starting.then(function (wasm) {
           started = true;
-          onSettled(copy);
+          onSettled(download && download.copy);
           startLanguageTimeout();
           dispatchEvent(new CustomEvent("TrunkApplicationStarted", { detail: { wasm: wasm } }));
         });
       },
     };
+  }
+
+  /**
+   * Starts the program. If its download breaks off, this tries once more, without the browser's cache.
+   *
+   * Chromium lets frames and tabs that ask for the same file share one download, through its cache. In a private window,
+   * that cache takes no file above 6,553,600 bytes, and all readers but one then fail with ERR_CACHE_WRITE_FAILURE.
+   */
+  function startFromDownload(init) {
+    return init({ module_or_path: download.response }).catch(function (error) {
+      return download.end.then(
+        function () {
+          // The file has arrived, so a second download would not help.
+          throw error;
+        },
+        function () {
+          download = beginDownload("no-store");
+          return init({ module_or_path: download.response });
+        }
+      );
+    });
+  }
+
+  /**
+   * Requests the program in this mode of the cache. Returns the promises of the `response` and of its `end`. A `copy` of
+   * the response is added when that arrives.
+   */
+  function beginDownload(cache) {
+    var attempt = {};
+    progress = 0;
+    attempt.response = fetch(file.program, { cache: cache }).then(function (response) {
+      if (!response.ok) throw new Error(file.program + ": " + response.status);
+      attempt.copy = response.clone();
+      return response;
+    });
+    attempt.end = attempt.response.then(function (response) {
+      return count(response.clone().body.getReader(), Number(file.bytes));
+    });
+    // wasm-bindgen's function fails too, and only that failure is reported.
+    attempt.end.catch(function () {});
+    return attempt;
   }
 
   /** The browser caches a response only if somebody reads it to its end. */
@@ -103,11 +154,11 @@
 
   /** The reader gets the bytes after decompression, so they add up to the size of the file. */
   function count(reader, bytes) {
-    reader.read().then(function (chunk) {
+    return reader.read().then(function (chunk) {
       if (chunk.done) return;
       progress += chunk.value.length / bytes;
       showProgress();
-      count(reader, bytes);
+      return count(reader, bytes);
     });
   }
 
@@ -149,6 +200,14 @@
     });
   }
 
+  /** Returns the value of a part of the link, up to its first dot. It is empty if the part has none, and undefined without the part. */
+  function linked(name) {
+    // Chat and mail programs escape the signs of a link.
+    var link = location.hash.replace(/%(25)?26/g, "&").replace(/%(25)?3D/gi, "=");
+    var part = new RegExp("[#&;]" + name + "(?:=([\\w-]*)|&|$)").exec(link);
+    if (part) return part[1] || "";
+  }
+
   /** Resolves with the tag and the text of the language in which the page begins, or with nothing for English. */
   function firstLanguage() {
     var language = wantedLanguage();
@@ -170,9 +229,7 @@
 
   /** The link comes first, then the user's choice, then the language in which a file was saved. */
   function wantedLanguage() {
-    // Chat and mail programs escape the signs of a link.
-    var linked = /(?:[#&;]|%(?:25)?26)lang(?:=|%(?:25)?3[Dd])([\w-]*)/.exec(location.hash);
-    if (linked) return languageWith(linked[1]);
+    if (linked("lang") !== undefined) return languageWith(linked("lang"));
     var chosen = stored("language") || "";
     if (chosen === "en") return;
     // A page that cannot start has no menu in which to offer the browser's language.
@@ -282,7 +339,7 @@
     notice.appendChild(document.createTextNode(" " + translate(problem[1]).split("{reason}").join(problem[2])));
     // Only a crash is a bug. A page that cannot start has a problem with its browser or its host.
     if (started && repository) notice.appendChild(linkToIssues());
-    if (isTooOld) showAlone(notice);
+    if (isTooOld || isCopyWithoutFiles) showAlone(notice);
   }
 
   function linkToIssues() {
@@ -294,7 +351,7 @@
     return link;
   }
 
-  /** An old browser understands only parts of the style sheet, so its notice does without. */
+  /** Shows the notice without the style sheet, which a copy lacks, and of which an old browser understands only parts. */
   function showAlone(notice) {
     var sheet = document.querySelector("link[rel=stylesheet]");
     if (sheet) sheet.parentNode.removeChild(sheet);
@@ -312,6 +369,7 @@
           ? phrase("Check your connection, and load the page again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari.")
           : phrase("The file may be damaged: get it again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari."),
       ];
+      startLanguageTimeout();
       giveUp(error);
     } else if (started && !problem && error instanceof WebAssembly.RuntimeError) {
       problem = [
@@ -323,36 +381,38 @@
     showProblem();
   }
 
-  // When the program panics, it writes the reason to the console, followed by a stack trace. Later panics are only
-  // results of the first, so that one stays.
-  var write = console.error;
-  console.error = function () {
-    if (!/^panicked/.test(complaint)) complaint = Array.prototype.join.call(arguments, " ").split("\n\nStack:")[0];
-    write.apply(console, arguments);
-  };
+  function listenForFailures() {
+    // When the program panics, it writes the reason to the console, followed by a stack trace. Later panics are only
+    // results of the first, so that one stays.
+    var write = console.error;
+    console.error = function () {
+      if (!/^panicked/.test(complaint)) complaint = Array.prototype.join.call(arguments, " ").split("\n\nStack:")[0];
+      write.apply(console, arguments);
+    };
 
-  // If a script does not load, the event does not bubble. Only a listener that captures gets it.
-  addEventListener(
-    "error",
-    function (event) {
-      if (event.error || event.target instanceof HTMLScriptElement) failed(event.error);
-    },
-    true
-  );
-  addEventListener("unhandledrejection", function (event) {
-    failed(event.reason);
-  });
-  // A site that shows a saved file may add a policy of its own, which forbids the parts that the file unpacks.
-  addEventListener("securitypolicyviolation", function (event) {
-    if (file.program || started || event.disposition === "report" || !/^(blob|wasm-eval)/.test(event.blockedURI)) return;
-    problem = [phrase("This site does not let the file run."), phrase("Download it, and open it in a browser on a computer.")];
-    showProblem();
-  });
-  // The download may advance or fail before the body is there.
-  document.addEventListener("readystatechange", function () {
-    showProgress();
-    showProblem();
-    // A saved file that was cut short lacks the script at its end.
-    if (document.readyState === "complete" && !file.program && !window.oneFile) failed();
-  });
+    // If a script does not load, the event does not bubble. Only a listener that captures gets it.
+    addEventListener(
+      "error",
+      function (event) {
+        if (event.error || event.target instanceof HTMLScriptElement) failed(event.error);
+      },
+      true
+    );
+    addEventListener("unhandledrejection", function (event) {
+      failed(event.reason);
+    });
+    // A site that shows a saved file may add a policy of its own, which forbids the parts that the file unpacks.
+    addEventListener("securitypolicyviolation", function (event) {
+      if (file.program || started || event.disposition === "report" || !/^(blob|wasm-eval)/.test(event.blockedURI)) return;
+      problem = [phrase("This site does not let the file run."), phrase("Download it, and open it in a browser on a computer.")];
+      showProblem();
+    });
+    // The download may advance or fail before the body is there.
+    document.addEventListener("readystatechange", function () {
+      showProgress();
+      showProblem();
+      // A saved file that was cut short lacks the script at its end.
+      if (document.readyState === "complete" && !file.program && !window.oneFile) failed();
+    });
+  }
 })();

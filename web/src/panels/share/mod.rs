@@ -239,6 +239,8 @@ fn embed_height(has_logs: bool, nodes: usize) -> usize {
 }
 
 /// The element that shows a link within another page, as wide as its column.
+///
+/// Without `data-external`, `pandoc --embed-resources` replaces the address by a copy of the HTML, which cannot start.
 fn embed_code<'p>(
     address: &str,
     fragment: &str,
@@ -250,7 +252,7 @@ fn embed_code<'p>(
     let play = if plays { "&play" } else { "" };
     let source = format!("{address}{fragment}&embed=stage{panels}{play}").replace('&', "&amp;");
     format!(
-        "<iframe src=\"{source}\" title=\"Mini-Raft\" width=\"100%\" frameborder=\"0\" height=\"{height}\" allow=\"clipboard-write\"></iframe>"
+        "<iframe src=\"{source}\" title=\"Mini-Raft\" width=\"100%\" frameborder=\"0\" height=\"{height}\" allow=\"clipboard-write\" data-external=\"1\"></iframe>"
     )
 }
 
