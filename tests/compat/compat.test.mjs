@@ -14,7 +14,7 @@ const HARMLESS = [
   // Without these, the page is only less polished.
   ...["@page", "break-after: avoid", "cursor", "forced-color-adjust", "orphans", "overflow-clip-margin", "resize", "scrollbar-width", "text-wrap", "widows"],
   // These are names of our own or of Leptos, which a web API has too.
-  ...["bytes", "messages", "readValue", "restore", "tag", "writeValue"],
+  ...["bytes", "first", "messages", "readValue", "restore", "subject", "tag", "writeValue"],
 ];
 
 for (const [folder, ending, find] of [

@@ -13,6 +13,10 @@
   var languages = [];
   /** How long the page waits for its language when it waits for nothing else, in milliseconds. */
   var LANGUAGE_TIMEOUT_MS = 5000;
+  /** How often the page asks whether the line is slow, in milliseconds. */
+  var SLOW_LINE_CHECK_MS = 1000;
+  /** The page offers something to read only if it expects to wait this much longer, in milliseconds. */
+  var READING_MS_MIN = 2000;
   var startLanguageTimeout = function () {};
   var started = false;
   var complaint = "";
@@ -43,6 +47,7 @@
     window.firstRequest = askWhoServes();
     window.firstRequest.response.then(playAnimation);
     document.addEventListener("click", markTappedServer);
+    if (file.program && linked("embed") === undefined) offerReadingIfSlow(0);
   }
 
   /** Returns why the page cannot start, as a title and advice. Returns nothing if it can. */
@@ -198,6 +203,62 @@
     Array.prototype.forEach.call(document.querySelectorAll(".loading-targets circle"), function (server) {
       server.classList.toggle("tapped", server === event.target);
     });
+  }
+
+  /** Shows something to read once the rest of the download is likely to take a while. On a fast line, it would only flash. */
+  function offerReadingIfSlow(waitedMs) {
+    if (started) return;
+    var isSlow = waitedMs * (1 - progress) > READING_MS_MIN * progress;
+    if (isSlow && document.readyState !== "loading") window.languages.first.then(showReading);
+    else setTimeout(offerReadingIfSlow, SLOW_LINE_CHECK_MS, waitedMs + SLOW_LINE_CHECK_MS);
+  }
+
+  /** Shows the lesson or the question that the link opens, or else what Raft is. web/builder/src/titles.rs lists them. */
+  function showReading() {
+    if (started) return;
+    var titles = JSON.parse(document.getElementById("titles").text);
+    var question = titles.questions.find(function (question) {
+      return question.id === linked("faq");
+    });
+    var lesson = titles.lessons.find(function (lesson) {
+      return /^\d+$/.test(linked("lesson")) && lesson.number === Number(linked("lesson"));
+    });
+    if (lesson) showLesson(lesson);
+    else if (question) showQuestion(question);
+    else showIntroduction();
+    // A visitor who has scrolled down to read would miss the top of the page that takes over.
+    addEventListener("TrunkApplicationStarted", function () {
+      scrollTo(0, 0);
+    });
+  }
+
+  function showQuestion(question) {
+    var part = document.getElementById("start-question");
+    part.querySelector("h2").textContent = translate(question.ask);
+    part.querySelector("a").href = answerPage(question.id);
+    part.hidden = false;
+  }
+
+  function showLesson(lesson) {
+    var part = document.getElementById("start-lesson");
+    part.querySelector(".loading-kind").textContent = translate(phrase("Lesson {number}")).replace("{number}", lesson.number);
+    part.querySelector("h2").textContent = translate(lesson.title);
+    // Translators: On the loading screen, below the title of a lesson. The subject is a few words, such as "leader election".
+    var subject = translate(phrase("Subject: {subject}"));
+    part.querySelector(".loading-subject").textContent = subject.replace("{subject}", translate(lesson.subject));
+    part.hidden = false;
+  }
+
+  function showIntroduction() {
+    var part = document.getElementById("start-introduction");
+    part.querySelector("a").href = answerPage("index");
+    part.hidden = false;
+  }
+
+  /** Returns the address of a common question's own page, in the page's language (web/builder/src/questions/mod.rs). */
+  function answerPage(id) {
+    var language = languageWith(root.lang);
+    return "./questions/" + (language ? language.tag + "/" : "") + id + ".html";
   }
 
   /** Returns the value of a part of the link, up to its first dot. It is empty if the part has none, and undefined without the part. */

@@ -4,6 +4,7 @@
 use std::ops::Range;
 
 use anyhow::{Context, Result};
+use serde_json::Value;
 
 /// An element's opening tag, and its position.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,6 +68,11 @@ pub(crate) fn insert_at(html: &mut String, marker: &str, text: &str) -> Result<(
 /// Returns a text as it may stand in an element, or between the double quotes of an attribute.
 pub(crate) fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+}
+
+/// Returns JSON as it may stand in a script element. Without a `<`, no text in it can end the element.
+pub(crate) fn json_for_script(value: &Value) -> String {
+    value.to_string().replace('<', "\\u003c")
 }
 
 /// Removes all comments, with the white space after them.

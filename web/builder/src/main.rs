@@ -29,6 +29,7 @@ mod rustflags;
 #[cfg(feature = "build")]
 mod serve;
 mod style;
+mod titles;
 mod trunk;
 
 // The pages of the answers find their terms as the program does. Depending on the course's crate for these two files

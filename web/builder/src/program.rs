@@ -1,5 +1,5 @@
-//! Adds the scripts that download and start the page's wasm program, its languages, and the animation that plays
-//! meanwhile.
+//! Adds the scripts that download and start the page's wasm program, its languages, and the animation and the
+//! titles that the page shows meanwhile.
 
 use std::fs;
 use std::path::Path;
@@ -9,6 +9,7 @@ use anyhow::{Context, Result, ensure};
 use crate::files::{files_in, integrity, marked_as_utf8, read, write};
 use crate::html::{escaped, insert_at, tags};
 use crate::languages::compile_all;
+use crate::titles::add_titles;
 
 /// The comments in `index.html` that mark the places of the scripts and of the animation.
 const SCRIPTS_MARKER: &str = "<!-- The scripts that start the program come here";
@@ -47,6 +48,7 @@ pub(crate) fn add_program(root: &Path, folder: &Path, repository: Option<&str>) 
     insert_at(&mut html, SCRIPTS_MARKER, &scripts)?;
     let animation = read(&root.join("web/assets/loading-animation.svg"))?;
     insert_at(&mut html, ANIMATION_MARKER, &format!("<template id=\"animation\">{animation}</template>"))?;
+    add_titles(root, &mut html)?;
     write(&page, &marked_as_utf8(&html))
 }
 

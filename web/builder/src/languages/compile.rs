@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use super::catalogue::{Catalogue, forms, identity, read_all};
 use super::{ABOUT, NAME, OFFER, REMARK};
 use crate::files::{integrity, write_named};
+use crate::html::json_for_script;
 
 /// How the name of a compiled catalogue begins.
 pub(crate) const FILE_PREFIX: &str = "language-";
@@ -17,7 +18,7 @@ pub(crate) const FILE_PREFIX: &str = "language-";
 /// Writes a file for each language into `folder`. Returns their list, as JSON that may stand in a script element.
 pub(crate) fn compile_all(root: &Path, folder: &Path) -> Result<String> {
     let list: Result<Value> = read_all(root)?.iter().map(|catalogue| compile(catalogue, folder)).collect();
-    Ok(list?.to_string().replace('<', "\\u003c"))
+    Ok(json_for_script(&list?))
 }
 
 /// Writes the file of a language, and returns its entry in the list of languages.

@@ -1,7 +1,8 @@
 //! Writes a page for each common question, and their list, in each language. Search engines and chat programs can read
 //! these pages, and a reader need not wait for the program.
 //!
-//! Their addresses must not change. `web/presenter/src/links/address.rs` and `web/offline/sw.js` know them too.
+//! Their addresses must not change. `web/presenter/src/links/address.rs`, `web/assets/start.js` and
+//! `web/offline/sw.js` know them too.
 
 mod content;
 mod page;
@@ -15,7 +16,8 @@ use std::path::Path;
 use anyhow::Result;
 
 use self::page::Page;
-use self::source::{Heading, Question, read_headings};
+use self::source::{Heading, Question};
+pub(crate) use self::source::{lesson_titles, read_headings};
 use crate::files::{create_empty, marked_as_utf8, write, write_named};
 use crate::languages::{Language, read_languages};
 use crate::style::on_basic_style;

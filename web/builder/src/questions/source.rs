@@ -12,15 +12,15 @@ use crate::files::{files_in, read};
 const QUESTIONS: &str = "core/course/src/faq/questions.json";
 const CITATIONS: &str = "core/course/src/faq/citations.json";
 
-pub(super) struct Heading {
+pub(crate) struct Heading {
     pub(super) title: String,
-    pub(super) questions: Vec<Question>,
+    pub(crate) questions: Vec<Question>,
 }
 
 /// A question, in English. `core/course/src/faq/mod.rs` describes the fields.
-pub(super) struct Question {
-    pub(super) id: String,
-    pub(super) ask: String,
+pub(crate) struct Question {
+    pub(crate) id: String,
+    pub(crate) ask: String,
     pub(super) answer: String,
     pub(super) link: Option<Link>,
     pub(super) lesson: Option<Lesson>,
@@ -58,7 +58,7 @@ pub(super) struct Lesson {
 }
 
 /// Returns the headings that have questions.
-pub(super) fn read_headings(root: &Path) -> Result<Vec<Heading>> {
+pub(crate) fn read_headings(root: &Path) -> Result<Vec<Heading>> {
     let file = read_json(&root.join(QUESTIONS))?;
     let citations = read_json(&root.join(CITATIONS))?;
     headings_of(&file, &citations, &lesson_titles(root)?)
@@ -128,7 +128,7 @@ fn citations_of(list: &Value) -> Result<Vec<Citation>> {
 }
 
 /// Returns the title of each lesson, by the number with which its file's name begins.
-fn lesson_titles(root: &Path) -> Result<BTreeMap<u64, String>> {
+pub(crate) fn lesson_titles(root: &Path) -> Result<BTreeMap<u64, String>> {
     let mut titles = BTreeMap::new();
     for file in files_in(&root.join("lessons"))? {
         let name = file.file_name().unwrap_or_default().to_string_lossy();
