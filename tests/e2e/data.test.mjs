@@ -61,6 +61,22 @@ for (const [screen, viewport, view] of [
   });
 }
 
+pageTest("The legend explains a crown and a pile only while the logs show one", async ({ page, openPage }) => {
+  const shows = (selector) => page.locator(selector).first().isVisible();
+  const marks = async () => ({ crown: await shows(".log-row .entry[data-noop]"), pile: await shows(".log-row > .pile") });
+  const legend = async () => ({ crown: await shows('.log-legend [data-key="no-op"]'), pile: await shows('.log-legend [data-key="fold"]') });
+  await openRun(page, KEYS);
+  await goTo(page, 590);
+  assert.ok(await shows(".fold > .entry[data-noop]"), "the no-op is folded alone");
+  assert.deepEqual(await legend(), await marks());
+
+  await openPage("#s=default&t=3000000");
+  await page.locator('[data-clock][data-time-us="3000000"]').waitFor();
+  await frame(page);
+  assert.deepEqual(await marks(), { crown: false, pile: true });
+  assert.deepEqual(await legend(), await marks());
+});
+
 pageTest("A second key moves nothing, and its value lights up", { viewport: LAPTOP }, async ({ page }) => {
   await openRun(page, KEYS);
   await goTo(page, 305);

@@ -78,14 +78,20 @@ struct UsedMarks {
 
 impl UsedMarks {
     fn of(LogView { leader, rows, fit, .. }: &LogView) -> UsedMarks {
+        // A fold of several entries shows no crown.
+        let stands_alone =
+            |index| fit.columns.iter().any(|column| column.first == index && column.last == index);
         UsedMarks {
             leader: *leader,
             newest_term: rows.iter().filter_map(|row| row.cells.last()).map(|cell| cell.term).max(),
             has_entries: rows.iter().any(|row| row.last > 0),
-            has_noop: rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_noop),
+            has_noop: rows
+                .iter()
+                .flat_map(|row| &row.cells)
+                .any(|cell| cell.is_noop && stands_alone(cell.index)),
             has_term_only_entries: rows.iter().any(|row| row.reach.only_terms > 0),
             has_progress: rows.iter().any(|row| row.progress.is_some()),
-            has_folds: fit.columns.iter().any(|column| column.is_fold),
+            has_folds: fit.columns.iter().any(|column| column.count() > 1),
             has_conflict: fit.columns.iter().any(|column| column.differs),
         }
     }

@@ -58,7 +58,9 @@ pub fn fold_view(
     };
     let is_just_applied =
         row.just_applied.start.max(column.first) < row.just_applied.end.min(column.last + 1);
-    Some(FoldView { upper: half(first, upper), lower: half(last, lower), is_just_applied, sentence })
+    // A crown is no wider than the dots, so a no-op that is folded alone keeps it.
+    let lower = EntryView { is_noop: column.count() == 1 && last.entry.is_noop, ..half(last, lower) };
+    Some(FoldView { upper: half(first, upper), lower, is_just_applied, sentence })
 }
 
 fn half(cell: &LogCellView, label: String) -> EntryView {
