@@ -55,7 +55,7 @@ pub struct DataTable {
 /// The data of one server.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DataRow {
-    /// How far it has applied: "20", or "13 of 20" if more is committed. Empty while it has no data.
+    /// How far it has applied: "20", or "13 of 20" if more is committed. Empty while no server has data.
     pub applied: String,
     /// Why it has no data. This takes the place of `applied` and `cells`.
     pub note: Option<&'static str>,
@@ -175,12 +175,13 @@ fn row(analysis: Analysis, machine: &Machine, just_applied: &JustApplied, keys: 
         return DataRow { note: Some("?"), ..DataRow::default() };
     }
     let applied = node.last_applied();
-    if applied == Index::ZERO && analysis.world.machines().iter().any(has_data) {
+    let has_any_data = analysis.world.machines().iter().any(has_data);
+    if applied == Index::ZERO && has_any_data {
         return DataRow { note: Some(t!("nothing applied yet")), ..DataRow::default() };
     }
     let committed = analysis.world.committed().index;
     DataRow {
-        applied: if !has_data(machine) {
+        applied: if !has_any_data {
             String::new()
         } else if applied < committed {
             progress(applied, committed)

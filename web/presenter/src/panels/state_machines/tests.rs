@@ -72,14 +72,15 @@ fn judge_row(
     let applied = data.applied(id);
     let has_data = |id| (0..6).any(|key| data.value_at(data.applied(id), &format!("k{key}")).is_some());
     let is_down = run.session.world().machine(id).is_some_and(|machine| machine.node().is_none());
-    let needs_note = applied == Index::ZERO && (is_down || run.witness.ids().any(has_data));
+    let has_any_data = run.witness.ids().any(has_data);
+    let needs_note = applied == Index::ZERO && (is_down || has_any_data);
     verdicts.judge(run, "Note", &row.note, row.note.is_some() == needs_note);
     if row.note.is_some() {
         return;
     }
     let committed = run.witness.committed.index;
     let rest = if applied < committed { format!(" of {}", committed.0) } else { String::new() };
-    assert_eq!(row.applied, if has_data(id) { format!("{}{rest}", applied.0) } else { String::new() });
+    assert_eq!(row.applied, if has_any_data { format!("{}{rest}", applied.0) } else { String::new() });
     assert_eq!(row.cells.len(), keys.len());
 
     let lit = &lit_entries(&run.session)[id.0 as usize];
