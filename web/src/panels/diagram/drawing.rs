@@ -101,6 +101,10 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
                 <Layer class="diagram-calls" view=highlighted layout of=bars/>
                 <Layer class="diagram-marks" view=highlighted layout of=symbols/>
             </g>
+            <path class="diagram-now" d=now_line></path>
+            <path class="diagram-chosen" d=selected_line></path>
+            <path class="diagram-hover" d=move || hover.get().and_then(line_of)></path>
+            // The numbers come after all lines, which would cross them out.
             <g class="diagram-steps">
                 <For each=move || steps(&view.read(), &layout.read()) key=Clone::clone let((transform, number))>
                     <g transform=transform><circle r={8}></circle><text y="4">{number}</text></g>
@@ -113,9 +117,6 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
                     <text x=x y="16">{name}</text>
                 </For>
             </g>
-            <path class="diagram-now" d=now_line></path>
-            <path class="diagram-chosen" d=selected_line></path>
-            <path class="diagram-hover" d=move || hover.get().and_then(line_of)></path>
         </svg>
     }
 }

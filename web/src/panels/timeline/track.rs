@@ -20,6 +20,8 @@ const CAUSES_PX_MIN: f64 = 4.0;
 /// Heights in the drawing, in pixels from its top: its lower end, and the line that spans the causes.
 const BOTTOM_Y: u32 = 46;
 const CAUSES_Y: f64 = 14.5;
+/// The line at the present begins below the labels of the marks, so that it crosses none out.
+const NOW_TOP_Y: u32 = 15;
 
 /// The timeline's slider. A press or a drag goes to the moment under the pointer. The wheel zooms, or pans if it turns
 /// sideways.
@@ -127,10 +129,10 @@ fn Drawing(state: TimelineState) -> impl IntoView {
         if view.read().hides_present {
             String::new()
         } else if !is_laboratory() {
-            format!("M{x:.1} 15V37")
+            format!("M{x:.1} {NOW_TOP_Y}V37")
         } else {
             // A longer line, with a round handle at its lower end.
-            format!("M{x:.1} 2V{BOTTOM_Y}M{x:.1} {BOTTOM_Y}m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0")
+            format!("M{x:.1} {NOW_TOP_Y}V{BOTTOM_Y}M{x:.1} {BOTTOM_Y}m-5 0a5 5 0 1 0 10 0a5 5 0 1 0 -10 0")
         }
     };
     view! {
