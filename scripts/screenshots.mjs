@@ -1,8 +1,9 @@
-// Takes the animation and the screenshots for the documentation, from the built page in dist/.
+// Takes the animation and the screenshots for the documentation, from the built page in dist/ or in
+// the folder that MINI_RAFT_PAGE names.
 //
 //   scripts/with-tools.sh node scripts/screenshots.mjs [FOLDER]      default: docs/images
 //
-// The script uses a fixed seed and single steps, so the speed of the machine does not change the pictures.
+// The script uses a fixed seed and fixed moments, so the speed of the machine does not change the pictures.
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -11,33 +12,30 @@ import { fileURLToPath } from "node:url";
 import { gifOf, holdFrames, record } from "../tests/e2e/animation.mjs";
 import { launchBrowser } from "../tests/e2e/browser.mjs";
 import { waitAfterInput } from "../tests/e2e/input.mjs";
-import { choose, frame, goTo, nodes, pause, speed, step, switchView, useTool } from "../tests/e2e/page-actions.mjs";
+import { frame, goTo, nodes, pause, paused, speed, switchView, useTool } from "../tests/e2e/page-actions.mjs";
 import { serveSite } from "../tests/e2e/static-server.mjs";
 
 const WIDE = { viewport: { width: 1440, height: 900 } };
 const LAPTOP = { viewport: { width: 1366, height: 700 } };
-const PHONE = { viewport: { width: 360, height: 640 }, deviceScaleFactor: 1.5, hasTouch: true, isMobile: true };
+/** Wide enough for all the moves of Figure 8 (c). */
+const LECTURE = { viewport: { width: 1640, height: 760 } };
+const PHONE = { viewport: { width: 360, height: 660 }, deviceScaleFactor: 1.5, hasTouch: true, isMobile: true };
 /** The default position of the speed slider. */
 const USUAL_SPEED = 27;
-/** Maximum number of steps for a picture. If a condition is not met by then, something is wrong. */
-const STEPS_MAX = 3_000;
-/** The time at which the network of `longLogs` heals. */
-const REPAIR_MS = 1_700;
+/** A time at which the leader of `longLogs` has repaired one log, and its entries for the other are on their way. */
+const REPAIR_MS = 1_778;
 /** The time at which the leader of `fewWrites` has just committed the last one. */
 const COMMITTED_MS = 845;
 
+/** The pictures without labels. `open` opens the page and prepares it. `only` selects the element to which a picture is cropped. */
 const PICTURES = [
-  { name: "wide", ...WIDE, colorScheme: "light", prepare: repairLongLogs },
-  { name: "dark", ...WIDE, colorScheme: "dark", prepare: splitVote },
-];
-
-/** Pictures of what a link opens, each with an element that shows that the page is ready. */
-const LINKS = [
-  { name: "lesson", fragment: "#lesson=3.4", ready: ".lesson-steps" },
-  { name: "phone", fragment: "#lesson=3.4", ready: ".lesson-steps", ...PHONE },
-  { name: "logs", fragment: "#logs=3/3,3,4/3,3,5", ready: "text=Play the history" },
-  { name: "lecture", fragment: "#s=paper_figure8_e&t=118000", ready: ".moves" },
-  { name: "audit", fragment: "#messages=example", ready: "[data-rule]" },
+  { name: "wide", ...WIDE, open: showRepair },
+  { name: "dark", ...WIDE, colorScheme: "dark", open: showSuccessor },
+  { name: "lesson", ...LAPTOP, open: showLesson },
+  { name: "phone", ...PHONE, open: showLesson },
+  { name: "logs", ...LAPTOP, open: (page) => openLink(page, "#logs=3/3,3,4/3,3,5", "text=Play the history"), only: "dialog[open]" },
+  { name: "lecture", ...LECTURE, open: showFigure8 },
+  { name: "audit", ...LAPTOP, open: showBrokenRule },
 ];
 
 /** The usual margin of an outline, in pixels. */
@@ -74,17 +72,7 @@ try {
   await animatePlay(join(folder, "play.gif"));
   await showParts(join(folder, "parts.png"));
   await showLaboratory(join(folder, "laboratory.png"));
-  for (const link of LINKS) await showLink(link);
-  for (const { name, prepare, ...options } of PICTURES) {
-    const context = await newContext(options);
-    const page = await openLaboratory(context);
-    await prepare(page);
-    await frame(page);
-    const path = join(folder, `${name}.png`);
-    await page.screenshot({ path, style: ".notice { display: none }" });
-    console.log(path);
-    await context.close();
-  }
+  for (const picture of PICTURES) await takePicture(picture);
 } finally {
   await browser.close();
   await site.close();
@@ -97,14 +85,23 @@ async function newContext(options) {
   return context;
 }
 
-async function openLaboratory(context) {
+async function newPage(context) {
   const page = await context.newPage();
   waitAfterInput(page);
-  await page.goto(`${site.url}#view=laboratory`);
-  await page.getByRole("button", { name: "Play", exact: true }).waitFor({ timeout: 60_000 });
+  return page;
+}
+
+/** Opens a link, and waits for an element that shows that the page is ready. */
+async function openLink(page, fragment, ready) {
+  await page.goto(`${site.url}${fragment}`);
+  await page.locator(ready).first().waitFor({ timeout: 60_000 });
+  await frame(page);
+}
+
+async function openLaboratory(page) {
+  await openLink(page, "#view=laboratory", '[data-clock][data-playing="false"]');
   await page.locator(".notice").waitFor({ state: "detached" });
   await speed(page, USUAL_SPEED);
-  return page;
 }
 
 /** Opens a scenario as a file, and pauses it at this time. */
@@ -126,15 +123,18 @@ function fewWrites(name, faults = []) {
   return { version: 1, name, nodes: 5, seed: 1, until_ms: 2_500, steps };
 }
 
-/** Takes the picture of one of `LINKS`. */
-async function showLink({ name, fragment, ready, ...options }) {
-  const context = await newContext({ ...LAPTOP, ...options });
-  const page = await context.newPage();
-  await page.goto(`${site.url}${fragment}`);
-  await page.locator(ready).first().waitFor({ timeout: 60_000 });
+/** Takes one of `PICTURES`. */
+async function takePicture({ name, open, only, ...options }) {
+  const context = await newContext(options);
+  const page = await newPage(context);
+  await open(page);
+  // Nothing is under the pointer or has the focus, so no control stands out.
+  await page.mouse.move(0, 0);
+  await page.evaluate(() => document.activeElement.blur());
   await frame(page);
   const path = join(folder, `${name}.png`);
-  await page.screenshot({ path, style: ".notice { display: none }" });
+  const subject = only ? page.locator(only) : page;
+  await subject.screenshot({ path, style: ".notice { display: none } dialog::backdrop { background: white }" });
   console.log(path);
   await context.close();
 }
@@ -143,7 +143,8 @@ async function showLink({ name, fragment, ready, ...options }) {
 async function showParts(path) {
   const context = await newContext({ viewport: { width: 1200, height: 640 }, colorScheme: "light" });
   const style = ".notice, .node-menu { display: none }";
-  const play = await openLaboratory(context);
+  const play = await newPage(context);
+  await openLaboratory(play);
   const faults = ["crash", "wipe", "restart"].map((action, number) => ({ at_ms: 500 + 20 * number, do: action, node: "node-4" }));
   await openScenario(play, fewWrites("A server loses its disk", faults), COMMITTED_MS);
   await switchView(play, "Play");
@@ -167,7 +168,8 @@ async function showParts(path) {
 /** Names the parts of the laboratory. The tab Network is open, because the guide uses it most. */
 async function showLaboratory(path) {
   const context = await newContext({ ...WIDE, colorScheme: "light" });
-  const page = await openLaboratory(context);
+  const page = await newPage(context);
+  await openLaboratory(page);
   await openScenario(page, fewWrites("Four writes"), COMMITTED_MS);
   await addLabels(page, PARTS_OF_LABORATORY);
   await page.getByRole("tab", { name: "Network" }).dispatchEvent("click");
@@ -220,7 +222,8 @@ async function animatePlay(path) {
   const power = (name) => page.getByRole("button", { name, exact: true }).dispatchEvent("click");
   await record(page, 0.4);
   await power("Play");
-  const pictures = await record(page, 16);
+  // A crash at this time leads to an election with a single candidate.
+  const pictures = await record(page, 18);
   const { name } = (await nodes(page)).find(({ role }) => role === "leader");
   await power(`Crash ${name}`);
   pictures.push(...(await record(page, 2)));
@@ -233,20 +236,20 @@ async function animatePlay(path) {
   await context.close();
 }
 
-/** Shows a leader that is about to repair two logs: one is far behind, and the other has entries that must go. */
-async function repairLongLogs(page) {
+/** Shows a leader that repairs two logs: one is far behind, and the other has an entry that must go. */
+async function showRepair(page) {
+  await openLaboratory(page);
   await openScenario(page, longLogs(), REPAIR_MS);
-  await page.getByRole("columnheader", { name: "the logs differ" }).first().waitFor();
 }
 
-/** Returns a scenario in which node-3 misses most writes, and node-0 takes two more after it is cut off. */
+/** Returns a scenario in which node-3 misses most writes, and node-0 takes one more after it is cut off. */
 function longLogs() {
   const values = { city: ["Oslo", "Lima", "Kyiv", "Rome", "Pune"], name: ["Alice", "Bob", "Carol", "Dan", "Eve"], pet: ["cat", "dog", "fish", "owl", "frog"] };
   const keys = Object.keys(values);
   const writes = Array.from({ length: 15 }, (_, number) => {
     const key = keys[number % keys.length];
     const value = values[key][Math.floor(number / keys.length)];
-    const [start, to] = number < 11 ? [100, "node-0"] : [500, "node-1"];
+    const [start, to] = number < 11 ? [100, "node-0"] : [660, "node-1"];
     return { at_ms: start + 70 * number, do: "set", client: "app", key, value, to };
   });
   const faults = [
@@ -254,36 +257,55 @@ function longLogs() {
     { at_ms: 440, do: "crash", node: "node-3" },
     { at_ms: 1_000, do: "partition", groups: [["node-1", "node-2", "node-3", "node-4"]] },
     { at_ms: 1_020, do: "set", client: "ann", key: "city", value: "Bern", to: "node-0", once: true },
-    { at_ms: 1_040, do: "set", client: "ben", key: "pet", value: "ant", to: "node-0", once: true },
     { at_ms: 1_120, do: "timeout", node: "node-1" },
-    { at_ms: REPAIR_MS, do: "restart", node: "node-3" },
-    { at_ms: REPAIR_MS, do: "heal" },
+    { at_ms: 1_700, do: "heal" },
+    { at_ms: 1_740, do: "restart", node: "node-3" },
   ];
   const steps = [...writes, ...faults].toSorted((one, other) => one.at_ms - other.at_ms);
   return { version: 1, name: "A new leader repairs two logs", nodes: 5, seed: 1, config: { pre_vote: false, check_quorum: false }, until_ms: 2_500, steps };
 }
 
-/** Shows several candidates that ask for votes at the same time. */
-async function splitVote(page) {
-  await openScenario(page, fewWrites("Four writes"), 1_000);
-  await choose(page, "node-3", "Crash");
-  await useTool(page, "Force a split vote");
-  await stepUntil(page, "candidates have sent their requests", async () => {
-    const candidates = (await nodes(page)).filter(({ role }) => role === "candidate");
-    return candidates.length >= 2 && (await under(page, "request-vote")) >= 4 && (await under(page, "request-vote-reply")) >= 1;
-  });
-  await page.getByRole("tab", { name: "Events" }).click();
+/** Shows the cluster at rest, after a new leader has taken over from one that has crashed. */
+async function showSuccessor(page) {
+  await openLaboratory(page);
+  const steps = [
+    { at_ms: 10, do: "timeout", node: "node-3" },
+    { at_ms: 200, do: "set", client: "app", key: "city", value: "Oslo", to: "node-3" },
+    { at_ms: 500, do: "crash", node: "node-3" },
+    { at_ms: 780, do: "set", client: "app", key: "name", value: "Alice", to: "node-1" },
+  ];
+  await openScenario(page, { version: 1, name: "The leader crashes", nodes: 5, seed: 1, until_ms: 2_500, steps }, 900);
 }
 
-async function stepUntil(page, what, holds) {
-  for (let steps = 0; steps < STEPS_MAX; steps++) {
-    if (await holds()) return;
-    await step(page, "forward");
+function showLesson(page) {
+  return openLink(page, "#lesson=3.4", ".lesson-steps");
+}
+
+/** Builds Figure 8 (c) by hand, with the clicks that docs/course.md lists. */
+async function showFigure8(page) {
+  const button = (name) => page.getByRole("button", { name, exact: true });
+  const elect = (name) => [page.locator(`[data-node][aria-label^="${name},"]`), button("Make it the leader")];
+  const clicks = [
+    ...elect("S1"),
+    button("Copy to S2 up to entry 2"),
+    button("Crash S1"),
+    ...elect("S5"),
+    button("Crash S5"),
+    button("Restart S1"),
+    ...elect("S1"),
+    button("Copy to S3 up to entry 2"),
+  ];
+  await openLink(page, "#view=play", "[data-node]");
+  await button("Teach by hand").click();
+  for (const target of clicks) {
+    await target.click();
+    await paused(page);
   }
-  throw new Error(`no picture: ${what} did not happen in ${STEPS_MAX} steps`);
+  await page.getByText("S5 could still replace it").first().waitFor();
 }
 
-/** Returns the number of messages of this kind in flight. */
-function under(page, kind) {
-  return page.locator(`[data-message][data-kind="${kind}"]`).count();
+/** Shows the finding of a message log, at the request for the wrong vote. The label of the vote itself touches the voter's ring. */
+async function showBrokenRule(page) {
+  await openLink(page, "#messages=example", "[data-rule]");
+  await page.getByText("node-2 asked for votes").click();
 }
