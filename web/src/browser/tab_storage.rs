@@ -54,7 +54,7 @@ pub fn store_in_tab(name: &str, value: &str) -> bool {
 fn other_bookmarks(name: &str) -> Vec<String> {
     let mut names = Storage::Tab.names();
     names.retain(|other| other.starts_with(BOOKMARK) && other != name);
-    names.sort();
+    names.sort_unstable();
     names
 }
 

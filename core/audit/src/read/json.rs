@@ -117,7 +117,7 @@ impl fmt::Display for Json<'_> {
             Json::Object(fields) => {
                 let mut fields: Vec<String> =
                     fields.iter().map(|(name, value)| format!("\"{name}\":{value}")).collect();
-                fields.sort();
+                fields.sort_unstable();
                 write!(f, "{{{}}}", fields.join(","))
             }
         }

@@ -45,7 +45,7 @@ impl Tally {
     /// Returns the highest index that at least this many followers have confirmed.
     fn confirmed_by(&self, followers: usize) -> i64 {
         let mut indexes: Vec<i64> = self.confirmed.values().map(|(index, _)| *index).collect();
-        indexes.sort_by(|one, other| other.cmp(one));
+        indexes.sort_unstable_by(|one, other| other.cmp(one));
         indexes.get(followers - 1).copied().unwrap_or(NOTHING)
     }
 }

@@ -37,7 +37,7 @@ fn split_now(run: &Run) -> Option<Vec<Command>> {
     // Each server that is not a leader, with those that would vote for it. The most up-to-date logs come first.
     let mut ballots: Vec<_> = world.machines().iter().map(|machine| ballot(world, machine)).collect();
     ballots.retain(|ballot| ballot.votes.len() > 1 && !super::leads(world, ballot.node));
-    ballots.sort_by_key(|ballot| std::cmp::Reverse(ballot.granted().len()));
+    ballots.sort_by_cached_key(|ballot| std::cmp::Reverse(ballot.granted().len()));
     let (strongest, rivals) = ballots.split_first()?;
     let half = strongest.granted().len() / 2;
     for rival in rivals {

@@ -50,7 +50,7 @@ impl TypedLogs {
             (0..self.servers.len()).filter(|&at| self.servers[at].leads() && !self.servers[at].is_down);
         for leader in running_leaders.clone().filter(|&at| self.servers[at].term.is_none()) {
             let mut terms = logs.terms_for(leader);
-            terms.sort();
+            terms.sort_unstable();
             logs.servers[leader].term = terms.into_iter().rfind(|term| {
                 matches!(
                     logs.try_term(leader, *term, &mut tries),

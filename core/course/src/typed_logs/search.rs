@@ -71,7 +71,7 @@ pub(super) enum Overwritten {
 /// plain rules.
 pub(super) fn search(logs: &[Vec<u64>], overwritten: Overwritten) -> Result<Vec<Leadership>, Failure> {
     let mut terms: Vec<u64> = logs.iter().flatten().copied().chain([0]).collect();
-    terms.sort();
+    terms.sort_unstable();
     terms.dedup();
     let start = State { lengths: logs.iter().map(Vec::len).collect(), owed: vec![None; logs.len()] };
     let mut search = Search { logs, terms: &terms, overwritten, steps: 0, lost: None };

@@ -122,7 +122,7 @@ fn running(field: &Field<'_>, bounds: &Bounds) -> Option<RunningAre> {
             _ => return field.wrong_type("a node by its id"),
         }
     }
-    nodes.sort();
+    nodes.sort_unstable();
     Some(RunningAre::These(nodes))
 }
 

@@ -22,7 +22,7 @@ const BEFORE_MOMENT: f64 = 1.0 / 200.0;
 /// Returns the speed at which the longest way to one of these key moments takes a quarter of a minute.
 pub fn speed_between(moments: impl Iterator<Item = Micros>) -> f64 {
     let mut moments: Vec<Micros> = moments.collect();
-    moments.sort();
+    moments.sort_unstable();
     let starts = [Micros::ZERO].into_iter().chain(moments.iter().copied());
     let longest = moments.iter().zip(starts).map(|(end, start)| *end - start).max();
     longest.map_or(SPEED_DEFAULT, |way| {

@@ -108,7 +108,7 @@ impl Search {
                 found.push((length, document.hit.clone()));
             }
         }
-        found.sort_by_key(|(length, _)| Reverse(*length));
+        found.sort_by_cached_key(|(length, _)| Reverse(*length));
         found.into_iter().take(RESULTS_MAX).map(|(_, hit)| hit).collect()
     }
 
