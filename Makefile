@@ -22,13 +22,19 @@ OTHER_BROWSERS := tests/e2e/firefox.test.mjs tests/e2e/webkit.test.mjs
 WITH_REAL_NODES := tests/e2e/live.test.mjs tests/e2e/token.test.mjs
 SCENARIO ?= scenarios/reelection_after_leader_failure.json
 RUN := scripts/with-tools.sh
-PAGE := cargo run --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --
+BUILDER_FOLDER := "$${CARGO_TARGET_DIR:-target}/tool"
+BUILDER := --locked --manifest-path web/builder/Cargo.toml --target-dir $(BUILDER_FOLDER)
+PAGE := cargo run $(BUILDER) --
 BROWSER_TESTS := $(RUN) node --test --test-concurrency=$(BROWSERS) --test-timeout=1200000
 WASM := --target wasm32-unknown-unknown
 NATIVE := --workspace --exclude mini-raft-web
 CORE := -p mini-raft-protocol -p mini-raft-map -p mini-raft-sim -p mini-raft-course -p mini-raft-audit
 # RUSTFLAGS replaces the flag in .cargo/config.toml, so commands that compile the page get it back.
 WASM_ENV := env $${RUSTFLAGS+"RUSTFLAGS=$$RUSTFLAGS --cfg erase_components"}
+# The page's last crates keep only one core busy, so the first build compiles the builder on the other. Unlike `&`, the
+# pipe lets Ctrl-C end both. Later builds start the builder first, which reports a busy port or a broken catalogue at once.
+FIRST_BUILD := [ -d $(BUILDER_FOLDER) ] || nice -n 19 cargo build --quiet $(BUILDER) | \
+	$(WASM_ENV) cargo build --locked --profile quick $(WASM) -p mini-raft-web --bin mini-raft-web
 # The scripts look for Cargo's output in CARGO_TARGET_DIR, so the variable follows Cargo's setting build.target-dir.
 # Set-up deals with a missing Rust, so errors are hidden. But rustup before 1.28 installs it here, and reports that.
 TARGET_DIR := $(shell RUSTUP_AUTO_INSTALL=0 cargo metadata --no-deps --format-version 1 2> >(grep '^info:' >&2) | \
@@ -70,11 +76,13 @@ setup: ## Install all missing tools (this takes minutes if some must be compiled
 .PHONY: serve
 serve: ## Build the page and serve it at http://127.0.0.1:8080 (PORT=8081 for another port)
 	@scripts/setup.sh rust
+	@$(FIRST_BUILD)
 	$(PAGE) serve $(PORT)
 
 .PHONY: local-page
 local-page: ## Build the page of `make serve` in target/serve
 	@scripts/setup.sh rust
+	@$(FIRST_BUILD)
 	$(PAGE) local
 
 .PHONY: dev
@@ -119,7 +127,7 @@ unit: ## Run all Rust tests that need no browser: `cargo test`, the TLA+ model, 
 	RUST_TEST_THREADS=$${RUST_TEST_THREADS:-$$(($$(getconf _NPROCESSORS_ONLN) + 3))} \
 		cargo test --locked $(NATIVE) --test processes || status=$$?; \
 		$(if $(TESTED),,cargo test --locked --no-fail-fast $(NATIVE);) exit $${status:-0}
-	cargo test --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool"
+	cargo test $(BUILDER)
 
 .PHONY: api-test
 api-test: ## Test the HTTP API with requests generated from its description, clients in Python, nginx and HAProxy
@@ -198,7 +206,7 @@ lint: ## Check format, clippy (natively and for wasm), documentation, the releas
 	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --profile quick --locked -- -D warnings
 	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --profile quick --no-deps --locked
 	cargo test --locked --manifest-path tests/interface/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/interface"
-	cargo clippy --locked --manifest-path web/builder/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/tool" --workspace --all-targets -- -D warnings
+	cargo clippy $(BUILDER) --workspace --all-targets -- -D warnings
 	$(PAGE) check-translations
 	$(RUN) node --test --test-reporter=spec tests/compat/compat.test.mjs
 	scripts/planted.sh --apply

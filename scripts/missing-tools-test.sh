@@ -13,7 +13,7 @@ cp tests/e2e/package-lock.json "$folder/clone/tests/e2e"
 # On a Mac, set-up would find the browser of this machine, which is not on PATH.
 sed 's|/Applications/|/missing/|g' scripts/env.sh >"$folder/clone/scripts/env.sh"
 touch "$folder/libraries/libstd-0.rlib"
-for program in awk bash cat cmp cp dirname env grep head make mkdir mktemp rm sed tee; do
+for program in awk bash cat cmp cp dirname env grep head make mkdir mktemp nice rm sed tee; do
     ln -s "$(command -v "$program")" "$folder/basic"
 done
 
