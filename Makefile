@@ -62,6 +62,7 @@ help: ## List the targets
 	@echo "  MINI_RAFT_FIREFOX   the Firefox for the tests (default: the one on PATH, unless it is a snap)"
 	@echo "  MINI_RAFT_NO_SKIPS  1: fail if this machine cannot run a test or a check, instead of skipping it, as in CI"
 	@echo "  MINI_RAFT_FULL      1: run the sweeps of the tests at their full length, as \`.ci/run full\` does"
+	@echo "  MINI_RAFT_SAMPLE    empty: \`make test\` runs all of \`cargo test\`, and not only a sample of the slowest tests"
 	@echo "  E2E                 the files in tests/e2e that \`make e2e\` runs (default: all)"
 	@echo "  BROWSERS            how many tests of the page run at the same time (default: 3)"
 	@echo "  QUICK               1: build a slower page, and a slower program for \`make check-server\`, in less time"

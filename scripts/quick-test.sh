@@ -12,6 +12,23 @@ trap 'rm "$log" "$setup_errors"' EXIT
 # Node.js reports Ctrl-C as a failed test, after which the script would go on.
 trap 'exit 130' INT
 
+# In a sample, the slowest random tests try only some of their cases (tests/sweep), and these long simulations are left out.
+long_simulations=(
+    simulation::bottleneck::tests::
+    simulation::run::tests::an_old_copy_is_refused_whether_its_node_led_or_followed
+    simulation::run::tests::runs_with_rare_races_pass
+    session::tests::odds::the_
+    a_link_that_asks_for_too_much_opens_as_far_as_it_can
+    no_run_refutes_safe_or_never_or_nobody_can_win
+    left_out_rules_give_their_expected_findings
+)
+export MINI_RAFT_SAMPLE=${MINI_RAFT_SAMPLE-1}
+if [ -n "${MINI_RAFT_FULL:-}" ]; then MINI_RAFT_SAMPLE=; fi
+test_options=(--quiet)
+if [ -n "$MINI_RAFT_SAMPLE" ]; then
+    for name in "${long_simulations[@]}"; do test_options+=(--skip "$name"); done
+fi
+
 real_nodes=(
     commands::cluster::keys_are_written_read_compared_listed_and_deleted
     commands::cluster::starting_twice_starts_once_and_brings_back_what_was_killed
@@ -43,7 +60,7 @@ if [ -n "$can_test_page" ]; then
 fi
 browser=$(passed)
 
-cargo test --locked "$@" --no-fail-fast -- --quiet | tee "$log" || note_failure "\`cargo test\`"
+cargo test --locked "$@" --no-fail-fast -- "${test_options[@]}" | tee "$log" || note_failure "\`cargo test\`"
 native=$(passed)
 
 if ! cargo test --locked "$@" --test processes -- --exact "${real_nodes[@]}" | tee "$log"; then
@@ -64,5 +81,8 @@ if [ -n "$failed" ] || [ -z "$can_test_page" ]; then exit 1; fi
 cat <<END
 $((native + nodes + browser)) tests passed: $native of \`cargo test\`, $nodes with real nodes, and $browser in Chromium.
 Left to \`make test-all\`: the other tests of real processes and of the page, the HTTP API behind proxies,
-the TLA+ model, the components as wasm, the page's builder, Firefox and WebKit. MINI_RAFT_FULL=1 lengthens the sweeps.
+the TLA+ model, the components as wasm, the page's builder, Firefox and WebKit.
 END
+if [ -n "$MINI_RAFT_SAMPLE" ]; then
+    echo "This was a sample: \`cargo test\` also runs the longest simulations, and more random cases."
+fi

@@ -403,6 +403,10 @@ impl<'a> Screen<'a> {
 }
 
 fn assert_compared(compared: &BTreeSet<&str>, expected: &str) {
+    assert!(!compared.is_empty(), "nothing was compared");
+    if mini_raft_sweep::is_sample() {
+        return;
+    }
     assert_eq!(
         Vec::from_iter(expected.split(", ").filter(|kind| !compared.contains(kind))),
         [""; 0],

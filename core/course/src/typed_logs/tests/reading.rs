@@ -1,6 +1,7 @@
 //! Texts and links are read as their writers mean them.
 
 use mini_raft_protocol::rng::Rng;
+use mini_raft_sweep::sampled;
 
 use super::*;
 
@@ -123,7 +124,8 @@ fn whatever_is_read_can_be_answered_and_written_again() {
         "log", "x=1", "(1,1)", "  ", "id",
     ];
     let (mut rng, mut understood) = (Rng::new(1), 0);
-    for _ in 0..10_000 {
+    let texts = sampled(10_000);
+    for _ in 0..texts {
         let mut text = String::new();
         for _ in 0..rng.between(1, 12) {
             text += pieces[rng.below(pieces.len() as u64) as usize];
@@ -141,5 +143,5 @@ fn whatever_is_read_can_be_answered_and_written_again() {
         let is_broken = matches!(logs.existence(), Existence::BreaksRules { .. });
         assert_eq!(logs.outlook().is_none(), is_broken || logs.servers.is_empty(), "{text:?}");
     }
-    assert!(understood > 1_000, "{understood}");
+    assert!(understood > texts / 10, "{understood}");
 }

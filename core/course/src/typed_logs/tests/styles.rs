@@ -1,6 +1,7 @@
 //! Random logs in random styles are read as those logs or refused, and no word is lost in silence.
 
 use mini_raft_protocol::rng::Rng;
+use mini_raft_sweep::sampled;
 
 use super::random::runs;
 use super::*;
@@ -84,7 +85,7 @@ fn as_table(mut rows: Vec<Vec<String>>, rng: &mut Rng) -> Vec<String> {
 
 #[test]
 fn printed_logs_are_read_or_refused_but_never_misread() {
-    let (mut refused, texts) = (0, runs(2_000));
+    let (mut refused, texts) = (0, sampled(runs(2_000)));
     for seed in 0..texts {
         let mut rng = Rng::new(seed);
         let logs = random_logs(&mut rng);
@@ -99,7 +100,7 @@ fn printed_logs_are_read_or_refused_but_never_misread() {
 
 #[test]
 fn an_unknown_word_or_sign_is_a_name_or_skipped_or_refused() {
-    for seed in 0..runs(2_000) {
+    for seed in 0..sampled(runs(2_000)) {
         let mut rng = Rng::new(seed);
         let mut signs: Vec<char> = printed(&random_logs(&mut rng), &mut rng).chars().collect();
         let (at, unknown) = (rng.below(signs.len() as u64) as usize, pick(&mut rng, &["zebra", "≠"]));

@@ -10,6 +10,7 @@ use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::scenario::builtin;
 use mini_raft_sim::servers::running;
 use mini_raft_sim::swarm;
+use mini_raft_sweep::{is_sample, sampled};
 
 use super::*;
 use crate::trial::Trial;
@@ -95,7 +96,7 @@ fn hold_against(world: &World, event: &Event, safe: &Safe, counts: &mut Counts, 
 #[test]
 fn what_is_called_safe_is_never_lost() {
     let mut counts = Counts::default();
-    for seed in 0..100 {
+    for seed in 0..sampled(100) {
         let scenario = swarm::draw(seed);
         let mut events = Vec::new();
         let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
@@ -115,6 +116,10 @@ fn what_is_called_safe_is_never_lost() {
                 note(run.world(), &mut safe, &mut counts, seed);
             }
         }
+    }
+    assert!(counts.elections > 0 && counts.safe > 0, "{counts:?}");
+    if is_sample() {
+        return;
     }
     assert!(counts.elections > 500 && counts.safe > 100_000, "{counts:?}");
     assert!(counts.before_commit > 1_000, "it is known before any node knows of the commit: {counts:?}");

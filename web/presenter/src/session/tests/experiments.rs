@@ -5,6 +5,7 @@ use mini_raft_core::rng::Rng;
 use mini_raft_core::sim::{Client, Command, EventKind, Machine, World};
 use mini_raft_course::experiments::{CLIENTS, Experiment};
 use mini_raft_sim::servers::{are_connected, has_broken_link, reaches_majority};
+use mini_raft_sweep::{is_sample, sampled, short_or_full};
 
 use super::bookmarks::reloaded;
 use super::first_minute::{after, crash_leader, watch};
@@ -213,7 +214,7 @@ impl Visitor<'_> {
 
 #[test]
 fn after_any_taps_the_card_leads_to_all_results_and_ticks_off_only_those() {
-    let cases = mini_raft_sweep::short_or_full(300, 2_000);
+    let cases = sampled(short_or_full(300, 2_000));
     // A new session would take longer than a case.
     let (mut session, mut started_over) = (after(0.0), 0);
     for case in 0..cases {
@@ -230,7 +231,7 @@ fn after_any_taps_the_card_leads_to_all_results_and_ticks_off_only_those() {
         started_over += u64::from(visitor.follow_card(&mut rng));
         assert_safe(visitor.session);
     }
-    assert!(started_over * 50 < cases, "{started_over} visitors had to start over");
+    assert!(is_sample() || started_over * 50 < cases, "{started_over} visitors had to start over");
 }
 
 #[test]

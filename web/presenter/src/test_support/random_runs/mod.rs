@@ -17,6 +17,7 @@ use mini_raft_core::rng::Rng;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Initial, Status};
 use mini_raft_core::swarm;
+use mini_raft_sweep::{is_sample, sampled};
 
 use self::witness::Witness;
 use crate::msg::{ClusterMsg, MemberChange, Msg, NetworkUpdate, PlaybackMsg};
@@ -60,7 +61,8 @@ pub(crate) struct Verdicts {
 
 /// Returns the seeds of the runs.
 pub(crate) fn seeds() -> std::ops::Range<u64> {
-    0..std::env::var("MINI_RAFT_PAGE_RUNS").map_or(45, |runs| runs.parse().expect("a number of runs"))
+    0..std::env::var("MINI_RAFT_PAGE_RUNS")
+        .map_or(sampled(45), |runs| runs.parse().expect("a number of runs"))
 }
 
 /// Returns a scenario without steps, with these fields of `config`.
@@ -223,9 +225,14 @@ impl Verdicts {
     }
 
     /// Fails if a claim was false, or if the runs never led to one of these variants, which are listed by group.
+    /// A sample of the runs need not reach every variant.
     pub(crate) fn assert_true_and_reached(&self, expected: &[(&str, &str)]) {
         println!("{} claims: {:?}", self.counts.values().sum::<usize>(), self.counts);
         assert!(self.false_claims.is_empty(), "false claims: {:#?}", self.false_claims);
+        assert!(!self.counts.is_empty(), "no claim was judged");
+        if is_sample() {
+            return;
+        }
         let kinds = expected
             .iter()
             .flat_map(|(group, names)| names.split(' ').map(move |it| format!("{group}::{it}")));

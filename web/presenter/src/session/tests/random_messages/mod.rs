@@ -13,6 +13,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use mini_raft_core::rng::Rng;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::parts::Parts;
+use mini_raft_sweep::{sampled, short_or_full};
 use serde_json::Value;
 
 use self::draw::Draw;
@@ -44,7 +45,7 @@ fn for_each_seed(visit: fn(u64, &mut Vec<String>)) {
 
 fn seeds() -> Range<u64> {
     let Ok(text) = std::env::var("MINI_RAFT_SEEDS") else {
-        return 0..mini_raft_sweep::short_or_full(24, 400);
+        return 0..sampled(short_or_full(24, 400));
     };
     let (first, end) = text.split_once("..").expect("a range such as 100..5000");
     first.parse().expect("a number")..end.parse().expect("a number")

@@ -4,6 +4,7 @@ use mini_raft_core::kv::ClientId;
 use mini_raft_core::raft::{RequestVote, VoteReply};
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::Setup;
+use mini_raft_sweep::{is_sample, sampled};
 
 use super::*;
 
@@ -140,7 +141,7 @@ fn check_delivery(before: &World, after: &World, message: &Message, contact: &mu
 #[test]
 fn the_lines_are_true_with_batches_pre_votes_check_quorum_and_leases() {
     let mut seen = BTreeSet::new();
-    for seed in 0..short_or_full(24, 120) {
+    for seed in 0..sampled(short_or_full(24, 120)) {
         let mut rng = Rng::new(seed);
         let mut run = Run::new(setup(seed), Vec::new(), &mut Vec::new());
         let mut contacts = [Contact::default(); SERVERS];
@@ -169,6 +170,10 @@ fn the_lines_are_true_with_batches_pre_votes_check_quorum_and_leases() {
                 seen.insert(format!("{kind}: {} {}", line.sign.words()[1], line.rule));
             }
         }
+    }
+    assert!(!seen.is_empty(), "no message was delivered");
+    if is_sample() {
+        return;
     }
     for decision in [
         "request-vote: ✕ Has the lease run out?",
