@@ -173,3 +173,24 @@ pageTest("An embedded page gets no text, however long it waits", FIRST, async ({
     assert.equal(await reading(page).innerText(), "", fragment);
   }
 });
+
+pageTest("An embed is bare from the start, even if its link is escaped", FIRST, async ({ page, url }) => {
+  for (const fragment of ["#lesson=3&embed=stage", "#lesson=3&amp;embed=stage", "#lesson%3D3%26embed%3Dstage"]) {
+    await withoutProgram(page, url + fragment);
+    assert.equal(await page.locator(".loading-name").isVisible(), false, fragment);
+  }
+});
+
+pageTest("The loading screen reads a damaged link as the program does", FIRST, async ({ page, url }) => {
+  for (const [fragment, expected] of [
+    ["#faq=split\\-brain", QUESTION.ask],
+    ["#faq%3Dsplit%2Dbrain).%20100%", QUESTION.ask],
+    ["#lesson=1\u200b2", "Lesson 12"],
+    ["#lesson%253D3%2526lang%253Dzh%255FCN", chinese("Lesson {number}").replace("{number}", 3)],
+  ]) {
+    await withoutProgram(page, url + fragment);
+    assert.equal((await paragraphs(page))[0], expected, fragment);
+  }
+  await withoutProgram(page, `${url}#view%3Dplay%26lang%3Den`);
+  assert.match((await paragraphs(page))[1], MOVING);
+});

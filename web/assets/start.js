@@ -184,7 +184,7 @@
   function playAnimation(response) {
     if (document.readyState === "loading") return document.addEventListener("readystatechange", playAnimation.bind(null, response), { once: true });
     var animation = document.getElementById("animation");
-    var link = location.hash.replace(/[#&]lang=[^&]*/, "");
+    var link = linkAsMeant().replace(/[#&]lang=[^&]*/, "");
     var view = link ? link.replace(/^[#&]view=/, "") : stored("view") || "play";
     var isOfNode = response && response.headers.has("served-by");
     // After a reload or Back, the entry of the history has a name, and the program restores its run.
@@ -263,10 +263,31 @@
 
   /** Returns the value of a part of the link, up to its first dot. It is empty if the part has none, and undefined without the part. */
   function linked(name) {
-    // Chat and mail programs escape the signs of a link.
-    var link = location.hash.replace(/%(25)?26/g, "&").replace(/%(25)?3D/gi, "=");
-    var part = new RegExp("[#&;]" + name + "(?:=([\\w-]*)|&|$)").exec(link);
+    var part = new RegExp("[#&]" + name + "(?:=([\\w-]*)|&|$)").exec(linkAsMeant());
     if (part) return part[1] || "";
+  }
+
+  /**
+   * Returns the fragment without what chat and mail programs do to a link: they escape its signs, put invisible characters
+   * into it, and append the text after it. The program does the same in `as_meant` (web/presenter/src/links/fragment.rs).
+   */
+  function linkAsMeant() {
+    var text = percentDecoded(percentDecoded(location.hash)).replace(/&amp;/g, "&");
+    var visible = text.replace(/[\\\t\n\r\u00ad\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff]/g, "");
+    var link = /^#?([\w.,=&-]*)/.exec(visible)[1].replace(/[.,&]+$/, "");
+    return link && "#" + link;
+  }
+
+  /** Decodes each run of `%XX`. Any other `%` stays. */
+  function percentDecoded(text) {
+    return text.replace(/(%[0-9a-f]{2})+/gi, function (escaped) {
+      try {
+        return decodeURIComponent(escaped);
+      } catch (error) {
+        // These bytes are not UTF-8.
+        return escaped;
+      }
+    });
   }
 
   /** Resolves with the tag and the text of the language in which the page begins, or with nothing for English. */
@@ -373,7 +394,7 @@
 
   /** Sets the attributes that the program will set, so that colours and layout do not jump when it starts. */
   function anticipateLook() {
-    if (/[#&]embed=\w/.test(location.hash)) root.setAttribute("data-embed", "");
+    if (linked("embed")) root.setAttribute("data-embed", "");
     root.setAttribute("data-theme", stored("theme") || "auto");
   }
 
