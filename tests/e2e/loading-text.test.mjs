@@ -194,3 +194,14 @@ pageTest("The loading screen reads a damaged link as the program does", FIRST, a
   await withoutProgram(page, `${url}#view%3Dplay%26lang%3Den`);
   assert.match((await paragraphs(page))[1], MOVING);
 });
+
+pageTest("The text follows a link that is pasted while the page loads, and Back", FIRST, async ({ page, url }) => {
+  await withoutProgram(page, `${url}#lesson=3`);
+  const lesson = await paragraphs(page);
+  await page.goto(`${url}#faq=${QUESTION.id}`);
+  await reading(page).getByRole("heading", { name: QUESTION.ask }).waitFor();
+  assert.equal((await paragraphs(page))[0], QUESTION.ask);
+  await page.goBack();
+  await reading(page).getByRole("heading", { name: LESSON.title }).waitFor();
+  assert.deepEqual(await paragraphs(page), lesson);
+});

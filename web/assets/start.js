@@ -209,8 +209,18 @@
   function offerReadingIfSlow(waitedMs) {
     if (started) return;
     var isSlow = waitedMs * (1 - progress) > READING_MS_MIN * progress;
-    if (isSlow && document.readyState !== "loading") window.languages.first.then(showReading);
+    if (isSlow && document.readyState !== "loading") window.languages.first.then(beginReading);
     else setTimeout(offerReadingIfSlow, SLOW_LINE_CHECK_MS, waitedMs + SLOW_LINE_CHECK_MS);
+  }
+
+  function beginReading() {
+    showReading();
+    // The program opens the link that the address has when it starts.
+    addEventListener("hashchange", showReading);
+    // A visitor who has scrolled down to read would miss the top of the page that takes over.
+    addEventListener("TrunkApplicationStarted", function () {
+      scrollTo(0, 0);
+    });
   }
 
   /** Shows the lesson or the question that the link opens, or else what Raft is. web/builder/src/titles.rs lists them. */
@@ -223,13 +233,12 @@
     var lesson = titles.lessons.find(function (lesson) {
       return /^\d+$/.test(linked("lesson")) && lesson.number === Number(linked("lesson"));
     });
+    Array.prototype.forEach.call(document.querySelectorAll(".loading-reading > div"), function (part) {
+      part.hidden = true;
+    });
     if (lesson) showLesson(lesson);
     else if (question) showQuestion(question);
     else showIntroduction();
-    // A visitor who has scrolled down to read would miss the top of the page that takes over.
-    addEventListener("TrunkApplicationStarted", function () {
-      scrollTo(0, 0);
-    });
   }
 
   function showQuestion(question) {
