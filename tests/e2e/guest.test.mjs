@@ -19,7 +19,7 @@ function guestTest(name, { link, style = "", origin = ORIGINS[0], ...options }, 
   const isForeign = origin !== ORIGINS[0];
   // Chromium reports each popover with `autofocus` in a frame of another origin, even a closed one.
   const allow = isForeign ? [/^other host: http:\/\/localhost:/, /Blocked autofocusing/] : [];
-  pageTest(name, { open: false, allow, ...options }, async ({ page, context, site }) => {
+  pageTest(name, { open: false, allow, ...options }, async ({ page, site }) => {
     const host = isForeign ? await serveSite() : site;
     const source = (site.url + link).replaceAll("&", "&amp;");
     const html = `<!doctype html><link rel="icon" href="data:,"><body style="margin: 0; height: 5000px; overflow-x: hidden">
@@ -30,7 +30,7 @@ function guestTest(name, { link, style = "", origin = ORIGINS[0], ...options }, 
       await page.goto(`${isForeign ? host.url.replace("127.0.0.1", "localhost") : host.url}blog.html`);
       const inner = await (await page.locator("iframe").elementHandle()).contentFrame();
       await inner.locator(".page").waitFor({ state: "attached" });
-      await body({ page, context, inner });
+      await body({ page, inner });
     } finally {
       if (isForeign) await host.close();
     }
@@ -98,10 +98,20 @@ async function middleOf(inner, selector) {
   return { x: x + width / 2, y: y + height / 2 };
 }
 
+const spanOf = (inner, selector) => inner.locator(selector).evaluate(({ dataset }) => `${dataset.fromUs} ${dataset.toUs}`);
+
+/** Puts a finger on the first point, moves it through the others, and lifts it. */
+async function swipe(page, [first, ...others]) {
+  const device = await page.context().newCDPSession(page);
+  await device.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [first] });
+  for (const point of others) await device.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [point] });
+  await device.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+}
+
 for (const { name, target, span } of WHEEL_VIEWS) {
   for (const origin of ORIGINS) {
     guestTest(`In a frame of ${origin}, the ${name} takes the wheel only with Ctrl or the focus`, { link: PAUSED, origin }, async ({ page, inner }) => {
-      const shownSpan = () => inner.locator(span).evaluate(({ dataset }) => `${dataset.fromUs} ${dataset.toUs}`);
+      const shownSpan = () => spanOf(inner, span);
       const assertTakesWheel = async () => {
         const before = await shownSpan();
         await page.mouse.wheel(0, -100);
@@ -130,15 +140,32 @@ for (const { name, target, span } of WHEEL_VIEWS) {
     });
   }
 
-  guestTest(`A finger scrolls past the ${name} in a frame`, { link: PAUSED, hasTouch: true }, async ({ page, context, inner }) => {
-    const { x, y } = await middleOf(inner, target);
-    const device = await context.newCDPSession(page);
-    await device.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x, y }] });
-    for (const up of [20, 40, 60, 80]) await device.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [{ x, y: y - up }] });
-    await device.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
-    await eventually(page, "the host has scrolled", () => scrollY > 0);
+  for (const [kind, link] of [["an embed", PAUSED], ["a frame with the whole page", "#s=default&t=3000000&view=laboratory"]]) {
+    guestTest(`A finger scrolls past the ${name} in ${kind}, and moves nothing in it`, { link, hasTouch: true }, async ({ page, inner }) => {
+      const { x, y } = await middleOf(inner, target);
+      const shown = async () => [await time(inner), await spanOf(inner, span)];
+      const before = await shown();
+      await swipe(page, [0, 20, 40, 60, 80].map((up) => ({ x, y: y - up })));
+      await eventually(page, "the host has scrolled", () => scrollY > 0);
+      await frame(inner);
+      assert.deepEqual(await shown(), before);
+    });
+  }
+}
+
+for (const [gesture, offsets] of [["tap", [0]], ["sideways drag", [80, 60, 40, 20, 0]]]) {
+  guestTest(`In a frame, the first ${gesture} on the timeline goes to that moment`, { link: PAUSED, hasTouch: true }, async ({ page, inner }) => {
+    const { x, y } = await middleOf(inner, ".time-track");
+    await swipe(page, offsets.map((right) => ({ x: x + right, y })));
+    await eventually(inner, "an earlier moment", () => Number(document.querySelector(".time-track").ariaValueNow) < 2_500);
   });
 }
+
+guestTest("A run in a very tall frame begins while its top is in the window", { link: PLAYS, style: FAR_DOWN }, async ({ page, inner }) => {
+  await page.locator("iframe").evaluate((iframe) => (iframe.height = 4_500));
+  await setSlideStyle(page, "");
+  await passes(inner, 5, 0);
+});
 
 const OPENINGS = [
   { what: "The list of questions", link: "#faq&embed=stage,logs", ready: ".faq-search input", origins: ORIGINS },

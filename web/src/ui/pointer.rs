@@ -2,7 +2,9 @@
 
 use mini_raft_presenter::graphics::plane::Point;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, MouseEvent};
+use web_sys::{Element, Event, MouseEvent, PointerEvent};
+
+use crate::browser;
 
 /// Returns the element whose handler was called for this event.
 pub fn handler_of(event: &Event) -> Element {
@@ -19,4 +21,14 @@ pub fn position_in_handler(event: &MouseEvent) -> Point {
 /// On a Mac, a click with Ctrl does that too.
 pub fn is_main_button(press: &MouseEvent) -> bool {
     press.button() == 0 && !press.ctrl_key()
+}
+
+/// Whether the handler's element leaves scrolling to the page around the frame, as it does until it has the focus.
+pub(super) fn lets_host_scroll(event: &Event) -> bool {
+    browser::is_in_frame() && !handler_of(event).matches(":focus-within").unwrap_or(false)
+}
+
+/// Whether this press may be a finger that only scrolls past the handler's element (style/embed.css).
+pub fn may_scroll_past(press: &PointerEvent) -> bool {
+    press.pointer_type() == "touch" && lets_host_scroll(press)
 }

@@ -2,8 +2,7 @@
 
 use web_sys::WheelEvent;
 
-use super::handler_of;
-use crate::browser;
+use super::pointer::lets_host_scroll;
 
 /// Zoom for each pixel that a wheel turns, as a natural logarithm.
 const TURN: f64 = 0.002;
@@ -37,8 +36,7 @@ pub struct WheelTurn {
 /// unless the event is a pinch or the view has the focus.
 pub fn wheel_turn(event: &WheelEvent) -> Option<WheelTurn> {
     let is_pinch = event.ctrl_key() || event.meta_key();
-    let has_focus = handler_of(event).matches(":focus-within").unwrap_or(false);
-    if browser::is_in_frame() && !is_pinch && !has_focus {
+    if !is_pinch && lets_host_scroll(event) {
         return None;
     }
     event.prevent_default();

@@ -9,7 +9,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::DiagramState;
 use super::pinch::{Pinch, on_screen};
-use crate::ui::{handler_of, is_main_button, position_in_handler, wheel_turn};
+use crate::ui::{handler_of, is_main_button, may_scroll_past, position_in_handler, wheel_turn};
 
 /// The shortest and the longest span in view, in microseconds.
 const SPAN_US: (u64, u64) = (10_000, 120_000_000);
@@ -52,7 +52,7 @@ impl DiagramState {
         let _ = handler_of(event).set_pointer_capture(event.pointer_id());
         let (from_us, to_us) = self.span();
         self.pointer.update_value(|pointer| {
-            pointer.pressed = Some((on_screen(event), to_us));
+            pointer.pressed = if may_scroll_past(event) { None } else { Some((on_screen(event), to_us)) };
             pointer.has_dragged = false;
             pointer.pinch.begin(event, (from_us as f64, to_us as f64));
         });

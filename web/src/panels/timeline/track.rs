@@ -10,11 +10,16 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
 use super::{TimelineState, ZOOM};
 use crate::state::{deduplicated, use_shared};
-use crate::ui::{For, Paths, handler_of, is_main_button, named, position_in_handler, watch_size, wheel_turn};
+use crate::ui::{
+    For, Paths, handler_of, is_main_button, may_scroll_past, named, position_in_handler, watch_size,
+    wheel_turn,
+};
 
 /// Step of an arrow key, and of Page Up and Page Down, as a fraction of the span in view.
 const STEP: f64 = 0.005;
 const PAGE_STEP: f64 = 0.1;
+/// How far a finger moves sideways before it drags, if it might also scroll past the strip.
+const DRAG_PX: f64 = 16.0;
 /// Minimum length of the line that spans the causes of an event.
 const CAUSES_PX_MIN: f64 = 4.0;
 /// Heights in the drawing, in pixels from its top: its lower end, and the line that spans the causes.
@@ -30,8 +35,15 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
     let TimelineState { view, now_us, width, .. } = state;
     let shared = use_shared();
     let is_dragged = shared.is_timeline_dragged;
+    // Where a finger went down that may only scroll past. It seeks once it moves sideways or lifts.
+    let undecided_x = StoredValue::new(None);
     let press = move |event: PointerEvent| {
+        undecided_x.set_value(None);
         if !is_main_button(&event) {
+            return;
+        }
+        if may_scroll_past(&event) {
+            undecided_x.set_value(Some(position_in_handler(&event).x));
             return;
         }
         // Without the capture, a drag would end at the edge of the strip.
@@ -40,6 +52,10 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
         state.seek(state.moment_at(&event));
     };
     let drag = move |event: PointerEvent| {
+        if undecided_x.get_value().is_some_and(|x| (position_in_handler(&event).x - x).abs() > DRAG_PX) {
+            undecided_x.set_value(None);
+            is_dragged.set(true);
+        }
         if is_dragged.get() {
             state.seek(state.moment_at(&event));
         }
@@ -50,6 +66,17 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             // The frame loop has left work for this moment.
             state.dispatcher.wake();
         }
+    };
+    let lift = move |event: PointerEvent| {
+        if undecided_x.get_value().is_some() {
+            state.seek(state.moment_at(&event));
+        }
+        undecided_x.set_value(None);
+        release();
+    };
+    let cancel = move |_| {
+        undecided_x.set_value(None);
+        release();
     };
     // A key or a link can remove the strip from under the pointer, which then reports no release.
     on_cleanup(release);
@@ -80,8 +107,8 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             use:watch_size=move |new_width, _| width.set(new_width)
             on:pointerdown=press
             on:pointermove=drag
-            on:pointerup=move |_| release()
-            on:pointercancel=move |_| release()
+            on:pointerup=lift
+            on:pointercancel=cancel
             on:lostpointercapture=move |_| release()
             on:wheel=on_wheel
             on:keydown=move |event| state.press_key(&event)
