@@ -84,6 +84,7 @@ jobs:
     env:
       MINI_RAFT_CHROMIUM: /usr/bin/google-chrome
       RUSTUP_TOOLCHAIN: stable
+      MINI_RAFT_SAMPLE: ""
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:

@@ -18,7 +18,7 @@ pub fn sampled(cases: u64) -> u64 {
 
 /// Whether `sampled` leaves cases out. A test must then not expect that its runs have reached every situation.
 pub fn is_sample() -> bool {
-    is_set("MINI_RAFT_SAMPLE")
+    is_set("MINI_RAFT_SAMPLE") && !is_set("MINI_RAFT_FULL")
 }
 
 fn is_set(variable: &str) -> bool {
