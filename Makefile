@@ -95,7 +95,7 @@ dev: ## Install trunk and run `trunk serve`, which builds again and reloads when
 build: ## Build the page as a static site in dist/, which works under any path, and print the size of its wasm
 	@scripts/setup.sh $(if $(QUICK),rust,build)
 	$(RUN) $(PAGE) build dist $(if $(QUICK),quick)
-	@scripts/page-size.sh
+	$(if $(QUICK),,@scripts/page-size.sh)
 
 .PHONY: translations
 translations: ## Update the catalogues in po/ with the page's words (NEW=de: add a language)
