@@ -220,7 +220,7 @@ fn a_page_has_messages_in_flight_only_if_it_talks_about_them() {
                 Some((.., named)) => !kinds.is_empty() && kinds.iter().all(|kind| named.contains(kind)),
                 None => kinds.is_empty(),
             };
-            assert!(fits, "{stem}: {kinds:?}: {text}");
+            assert!(fits, "{stem}: {kinds:?} are in flight, but `subjects` does not say so for: {text}");
             attempt.go_to(attempt.position() + 1);
         }
     }

@@ -108,7 +108,7 @@ fn follow(hint: &Value, run: &mut Run, late_ms: u64) {
 #[test]
 fn the_last_hint_solves_its_task_even_if_the_student_pauses_late() {
     let (hints, mut unsolved) = (last_hints(), Vec::new());
-    assert_eq!(hints.len(), lessons().len());
+    assert_eq!(hints.len(), lessons().len(), "`last_hints` needs one entry for each lesson");
     for (number, hint) in hints.iter().enumerate() {
         let (attempt, start) = first_task(number);
         for late_ms in [0, 10, 30, 100, 300, 1_000] {

@@ -111,7 +111,8 @@ fn the_course_names_the_usual_terms_once_each() {
         "AppendEntries",
     ] {
         let pages = lessons.iter().flat_map(|(_, lesson)| &lesson.guide.cards);
-        assert_eq!(pages.filter(|page| page.say.contains(&format!("**{term}**"))).count(), 1, "{term}");
+        let in_bold = pages.filter(|page| page.say.contains(&format!("**{term}**"))).count();
+        assert_eq!(in_bold, 1, "exactly one page must introduce \"{term}\" in bold");
     }
 }
 
@@ -129,7 +130,10 @@ fn the_first_sheet_follows_the_rule_that_it_asks_about_and_the_paper_that_it_cit
 fn the_list_says_that_the_course_takes_about_fifty_five_minutes() {
     let of_lessons: usize = lessons().iter().map(|(_, lesson)| minutes([lesson])).sum();
     let of_sheets: usize = sheets().iter().map(|(_, it)| minutes(it.questions.iter().map(|it| &it.1))).sum();
-    assert!((50..=60).contains(&(of_lessons + of_sheets)), "{of_lessons} + {of_sheets}");
+    assert!(
+        (50..=60).contains(&(of_lessons + of_sheets)),
+        "the course takes {of_lessons} + {of_sheets} minutes"
+    );
 }
 
 #[test]
