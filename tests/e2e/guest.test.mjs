@@ -161,6 +161,18 @@ for (const [gesture, offsets] of [["tap", [0]], ["sideways drag", [80, 60, 40, 2
   });
 }
 
+guestTest("After a tap on the timeline, a finger still scrolls past it", { link: PAUSED, hasTouch: true }, async ({ page, inner }) => {
+  const { x, y } = await middleOf(inner, ".time-track");
+  await page.touchscreen.tap(x, y);
+  await eventually(inner, "the timeline has the focus", () => document.activeElement.matches(".time-track"));
+  await frame(inner);
+  const tapped = await time(inner);
+  await swipe(page, [0, 20, 40, 60, 80].map((up) => ({ x: x - 150, y: y - up })));
+  await eventually(page, "the host has scrolled", () => scrollY > 0);
+  await frame(inner);
+  assert.equal(await time(inner), tapped);
+});
+
 guestTest("A run in a very tall frame begins while its top is in the window", { link: PLAYS, style: FAR_DOWN }, async ({ page, inner }) => {
   await page.locator("iframe").evaluate((iframe) => (iframe.height = 4_500));
   await setSlideStyle(page, "");

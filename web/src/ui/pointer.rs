@@ -24,11 +24,11 @@ pub fn is_main_button(press: &MouseEvent) -> bool {
 }
 
 /// Whether the handler's element leaves scrolling to the page around the frame, as it does until it has the focus.
-pub(super) fn lets_host_scroll(event: &Event) -> bool {
+pub fn lets_host_scroll(event: &Event) -> bool {
     browser::is_in_frame() && !handler_of(event).matches(":focus-within").unwrap_or(false)
 }
 
-/// Whether this press may be a finger that only scrolls past the handler's element (style/embed.css).
-pub fn may_scroll_past(press: &PointerEvent) -> bool {
-    press.pointer_type() == "touch" && lets_host_scroll(press)
+/// Whether this press is a finger in a frame, which may only want to scroll the page around it (style/embed.css).
+pub fn is_finger_in_frame(press: &PointerEvent) -> bool {
+    press.pointer_type() == "touch" && browser::is_in_frame()
 }

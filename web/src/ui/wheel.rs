@@ -2,7 +2,7 @@
 
 use web_sys::WheelEvent;
 
-use super::pointer::lets_host_scroll;
+use super::lets_host_scroll;
 
 /// Zoom for each pixel that a wheel turns, as a natural logarithm.
 const TURN: f64 = 0.002;

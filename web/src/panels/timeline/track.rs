@@ -11,7 +11,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use super::{TimelineState, ZOOM};
 use crate::state::{deduplicated, use_shared};
 use crate::ui::{
-    For, Paths, handler_of, is_main_button, may_scroll_past, named, position_in_handler, watch_size,
+    For, Paths, handler_of, is_finger_in_frame, is_main_button, named, position_in_handler, watch_size,
     wheel_turn,
 };
 
@@ -42,7 +42,7 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
         if !is_main_button(&event) {
             return;
         }
-        if may_scroll_past(&event) {
+        if is_finger_in_frame(&event) {
             undecided_x.set_value(Some(position_in_handler(&event).x));
             return;
         }
