@@ -35,6 +35,7 @@ for (const [name, storage, { number, lesson, progress, state }] of [
   ["ef1546f4", await storageOf("ef1546f4"), { ...BEGUN, number: 2, lesson: "02_committed" }],
   ["bacc30bc", await storageOf("bacc30bc"), { ...BEGUN, number: 2, lesson: "02_committed" }],
   ["f18b11ec", await storageOf("f18b11ec"), { ...BEGUN, number: 2, lesson: "02_committed" }],
+  ["12dad978", await storageOf("12dad978"), { ...BEGUN, number: 2, lesson: "02_committed" }],
 ]) {
   pageTest(`The storage of a released version opens whole: ${name}`, { open: false }, async ({ page, openPage }) => {
     await page.addInitScript((items) => {

@@ -138,6 +138,7 @@ fn links_show_the_same_servers_at_the_same_moment() {
     assert_same_servers(released!("ef1546f4/links.txt"), released!("ef1546f4/states.json"));
     assert_same_servers(released!("bacc30bc/links.txt"), released!("bacc30bc/states.json"));
     assert_same_servers(released!("f18b11ec/links.txt"), released!("f18b11ec/states.json"));
+    assert_same_servers(released!("12dad978/links.txt"), released!("12dad978/states.json"));
 }
 
 /// In Play, a prepared run and a lecture, three servers were crashed, and two of the crashes undone.
@@ -146,7 +147,8 @@ fn bookmarks_open_with_what_can_be_undone_and_redone() {
     use BranchMsg::{Redo, Undo};
     let mut bookmarks: Vec<&str> = released!("bacc30bc/bookmarks.jsonl").lines().collect();
     bookmarks.push(bookmark_of_f18b11ec(0));
-    assert_eq!(bookmarks.len(), 4);
+    bookmarks.push(bookmark_of_12dad978(0));
+    assert_eq!(bookmarks.len(), 5);
     for text in bookmarks {
         let mut opened = restored(text);
         let mut crashed = Vec::new();
@@ -159,13 +161,31 @@ fn bookmarks_open_with_what_can_be_undone_and_redone() {
     }
 }
 
-/// The student has crashed node-1 in the task of lesson 0 and node-4 in that of lesson 1, and has turned back a page.
+/// The teacher has made S1 the leader, has copied its entry to S2, and has crashed S1.
+#[test]
+fn a_bookmark_opens_with_its_lecture() {
+    let mut opened = restored(bookmark_of_12dad978(1));
+    assert!(opened.run().is_by_hand());
+    let lengths: Vec<u64> = opened.stage().nodes.iter().map(|node| node.last_index).collect();
+    assert_eq!(lengths, [2, 2, 1, 1, 1]);
+    assert_eq!(opened.world().machines()[0].status(), Status::Crashed);
+    opened.update(BranchMsg::Undo);
+    assert_eq!(opened.world().leader(), Some(NodeId(0)));
+}
+
+/// The student has crashed a server in the tasks of two lessons, and has turned back to the question.
 #[test]
 fn a_bookmark_opens_with_its_unfinished_tasks() {
-    let mut opened = restored(bookmark_of_f18b11ec(1));
+    assert_unfinished_tasks(bookmark_of_f18b11ec(1), [(1, 4), (0, 1)]);
+    assert_unfinished_tasks(bookmark_of_12dad978(3), [(2, 3), (1, 4)]);
+}
+
+/// Each task is the number of its lesson, and that of the crashed server.
+fn assert_unfinished_tasks(bookmark: &str, tasks: [(usize, usize); 2]) {
+    let mut opened = restored(bookmark);
     assert_eq!(opened.page(), Some(Page::Question));
     for mut session in [bookmarks::reloaded(&mut opened), opened] {
-        for (lesson, node) in [(1, 4), (0, 1)] {
+        for (lesson, node) in tasks {
             session.update(CourseMsg::Open(Unit::Lesson(lesson)));
             go_to_task(&mut session);
             assert_eq!(session.world().machines()[node].status(), Status::Crashed, "lesson {lesson}");
@@ -176,15 +196,21 @@ fn a_bookmark_opens_with_its_unfinished_tasks() {
 /// The student has left a question for the laboratory, and has crashed two servers there.
 #[test]
 fn a_bookmark_opens_with_the_changed_run_of_a_lesson() {
-    let mut opened = restored(bookmark_of_f18b11ec(2));
-    opened.update(Msg::SwitchView(PageView::Learn));
-    assert_eq!(opened.page(), Some(Page::Question));
-    opened.update(LibraryMsg::ReturnToPrevious);
-    assert!(opened.world().machines()[1..3].iter().all(|machine| machine.status() == Status::Crashed));
+    for bookmark in [bookmark_of_f18b11ec(2), bookmark_of_12dad978(2)] {
+        let mut opened = restored(bookmark);
+        opened.update(Msg::SwitchView(PageView::Learn));
+        assert_eq!(opened.page(), Some(Page::Question));
+        opened.update(LibraryMsg::ReturnToPrevious);
+        assert!(opened.world().machines()[1..3].iter().all(|machine| machine.status() == Status::Crashed));
+    }
 }
 
 fn bookmark_of_f18b11ec(position: usize) -> &'static str {
     released!("f18b11ec/bookmarks.jsonl").lines().nth(position).expect("it has so many")
+}
+
+fn bookmark_of_12dad978(position: usize) -> &'static str {
+    released!("12dad978/bookmarks.jsonl").lines().nth(position).expect("it has so many")
 }
 
 fn restored(bookmark: &str) -> PageSession {
