@@ -48,10 +48,10 @@ WITHOUT_HASH := s/-[0-9a-f]\{1,16\}\([._]\)/\1/
 TEST_CODE := /tests/|/tests\.rs$$|/check/history\.rs$$|/scenario/strategies\.rs$$
 
 .PHONY: help
-help: ## List the targets
+help: # Lists each target that has a description after `##`, under the headings that begin with `# ---`.
 	@echo "Usage: make TARGET"
-	@echo
-	@sed -n 's/^\([a-z0-9-]*\):.*## \(.*\)/  \1|\2/p' $(MAKEFILE_LIST) | awk -F'|' '{ printf "%-16s %s\n", $$1, $$2 }'
+	@awk -F':.*## ' '/^# --- / { gsub(/^# --- | -+$$/, ""); printf "\n%s:\n", $$0 } \
+		/^[a-z0-9-]+:.*## / { printf "  %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	@echo
 	@echo "Settings, from the environment:"
 	@echo "  MINI_RAFT_TOOLS     folder of the tools that set-up installs (default: .tools in the checkout);"
@@ -68,23 +68,13 @@ help: ## List the targets
 	@echo "  QUICK               1: build a slower page, and a slower program for \`make check-server\`, in less time"
 	@echo "  PORT                where \`make serve\` listens (default: 8080)"
 
-# --- Set-up and the page ---------------------------------------------------------------------------------
-
-.PHONY: setup
-setup: ## Install all missing tools (this takes minutes if some must be compiled)
-	@scripts/setup.sh $(PARTS)
+# --- To begin with ---------------------------------------------------------------------------------------
 
 .PHONY: serve
 serve: ## Build the page and serve it at http://127.0.0.1:8080 (PORT=8081 for another port)
 	@scripts/setup.sh rust
 	@$(FIRST_BUILD)
 	$(PAGE) serve $(PORT)
-
-.PHONY: local-page
-local-page: ## Build the page of `make serve` in target/serve
-	@scripts/setup.sh rust
-	@$(FIRST_BUILD)
-	$(PAGE) local
 
 .PHONY: dev
 dev: ## Install trunk and run `trunk serve`, which builds again and reloads when a file changes
@@ -97,101 +87,27 @@ build: ## Build the page as a static site in dist/, which works under any path, 
 	$(RUN) $(PAGE) build dist $(if $(QUICK),quick)
 	$(if $(QUICK),,@scripts/page-size.sh)
 
-.PHONY: translations
-translations: ## Update the catalogues in po/ with the page's words (NEW=de: add a language)
-	@scripts/setup.sh rust
-	$(PAGE) translations $(if $(filter command line,$(origin NEW)),$(NEW))
-
-.PHONY: trunk
-trunk: ## Build the page with trunk in target/trunk-release, and check that it has the same files as dist/
-	@scripts/setup.sh build trunk
-	$(WASM_ENV) $(RUN) trunk build --release --locked --dist target/trunk-release
-	diff <(cd dist && find . -type f | sed '$(WITHOUT_HASH)' | sort) \
-		<(cd target/trunk-release && find . -type f | sed '$(WITHOUT_HASH)' | sort)
-
-# --- Tests -----------------------------------------------------------------------------------------------
-
 .PHONY: test
 test: ## Test quickly whether the project works: unit tests, golden scripts, a few real nodes, and the page in Chromium
 	@scripts/setup.sh rust
 	@scripts/quick-test.sh $(PACKAGES)
 
-.PHONY: test-all
-test-all: ## Test every part, and print how long each took: build, unit, api-test, wasm-test, e2e (BUILT=1: keep the page in dist/)
-	@# The page is built first. Otherwise, the server, which contains it, would be compiled twice.
-	@scripts/timed.sh $(if $(BUILT),,build) unit api-test wasm-test e2e
-
-.PHONY: unit
-unit: ## Run all Rust tests that need no browser: `cargo test`, the TLA+ model, and real processes (TESTED=1: skip the first two)
-	@scripts/setup.sh unit
-	@# Tests of real nodes wait much of the time, so more of them run at once than there are cores.
-	RUST_TEST_THREADS=$${RUST_TEST_THREADS:-$$(($$(getconf _NPROCESSORS_ONLN) + 3))} \
-		cargo test --locked $(NATIVE) --test processes || status=$$?; \
-		$(if $(TESTED),,cargo test --locked --no-fail-fast $(NATIVE);) exit $${status:-0}
-	cargo test $(BUILDER)
-
-.PHONY: api-test
-api-test: ## Test the HTTP API with requests generated from its description, clients in Python, nginx and HAProxy
-	@scripts/setup.sh api
-	scripts/api-test.sh
-
-.PHONY: trunk-test
-trunk-test: ## Test `trunk serve`: open its page in headless Chromium, and see it reload after a change
-	@scripts/setup.sh trunk browser e2e
-	@# Trunk 0.21 refuses this value of NO_COLOR.
-	NO_COLOR=1 $(WASM_ENV) $(RUN) node --test --test-timeout=1800000 tests/e2e/trunk-serve.mjs
-
-.PHONY: setup-test
-setup-test: ## Test that set-up downloads tools and compiles those that it cannot download, and what `make test` does if some are missing
-	scripts/setup-test.sh
-	scripts/missing-tools-test.sh
-
-.PHONY: install-test
-install-test: ## Test `cargo install --git` of both programs, and a packed program from an empty folder
+.PHONY: start
+start: ## Start five real nodes on ports 8000 to 8004, in .mini-raft/ (`make stop` ends them)
 	@scripts/setup.sh rust
-	@grep -qs Content-Security-Policy dist/index.html || $(MAKE) build
-	scripts/build-server.sh
-	scripts/install-test.sh
+	cargo run --locked -p mini-raft-server -- start
 
-.PHONY: torture
-torture: ## Kill, pause and partition the processes of two clusters for half an hour, and check what their clients saw
+.PHONY: stop
+stop: ## Stop the nodes of `make start`
+	cargo run --locked -p mini-raft-server -- stop
+
+.PHONY: demo
+demo: ## Show how Raft works on a real cluster: election, replication, fault tolerance
 	@scripts/setup.sh rust
-	MINI_RAFT_TORTURE=1 cargo test --release --locked -p mini-raft-server --test processes -- --nocapture storms
-
-.PHONY: update-test
-update-test: ## Build the releases, and update a cluster of each node by node while it serves (OLD=FILE: use that program)
-	@scripts/setup.sh rust
-	scripts/update-test.sh $(if $(OLD),"$(OLD)")
-
-.PHONY: golden
-golden: ## Update the output in tests/golden/ and the recorded beginning of Play; review the difference before you commit it
-	@scripts/setup.sh rust
-	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-golden
-	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-presenter the_animation_is_up_to_date
-
-.PHONY: wasm-test
-wasm-test: ## Test the page's parts as wasm in headless Chromium
-	@scripts/setup.sh wasm-test browser
-	$(WASM_ENV) scripts/wasm-test.sh
-
-.PHONY: e2e
-e2e: ## Test the built page (dist/) in headless Chromium, and its main parts in Firefox and WebKit; run `make build` first
-	@scripts/setup.sh rust browser $(if $(filter $(OTHER_BROWSERS),$(E2E)),other-browsers) e2e
-	@grep -qs Content-Security-Policy dist/index.html || { \
-		echo "dist/ holds no finished page: run \`make build\` first" >&2; exit 1; }
-	$(if $(filter $(abspath $(WITH_REAL_NODES)),$(abspath $(E2E))),scripts/build-server.sh)
-	$(BROWSER_TESTS) $(E2E)
-
-.PHONY: optimised-test
-optimised-test: ## Build the page as it is published, in target/optimised, and test its main parts in Chromium, Firefox and WebKit
-	@scripts/setup.sh build browser other-browsers e2e
-	$(RUN) $(PAGE) build target/optimised
-	MINI_RAFT_PAGE=target/optimised $(BROWSER_TESTS) $(OTHER_BROWSERS) tests/e2e/{smoke,first-visit,figure8,odds,offline,one-file}.test.mjs
-
-# --- Checks, runs and measurements -----------------------------------------------------------------------
+	cargo run --locked -p mini-raft-server -- demo
 
 .PHONY: lint
-lint: ## Check format, clippy (natively and for wasm), documentation, the released interface, translations, old browsers, scripts, YAML and the Dockerfile
+lint: ## Check format, clippy, documentation, the released interface, translations, old browsers and scripts
 	@scripts/setup.sh lint
 	cargo fmt --all --check
 	cargo fmt --all --manifest-path web/builder/Cargo.toml --check
@@ -213,10 +129,35 @@ lint: ## Check format, clippy (natively and for wasm), documentation, the releas
 	scripts/planted.sh --apply
 	@$(RUN) scripts/lint-scripts.sh
 
-.PHONY: cross-check
-cross-check: ## Check with clippy that the program and its tests compile for macOS and Windows
+# --- Set-up and other builds -----------------------------------------------------------------------------
+
+.PHONY: setup
+setup: ## Install all missing tools (this takes minutes if some must be compiled)
+	@scripts/setup.sh $(PARTS)
+
+.PHONY: local-page
+local-page: ## Build the page of `make serve` in target/serve
 	@scripts/setup.sh rust
-	scripts/cross-check.sh
+	@$(FIRST_BUILD)
+	$(PAGE) local
+
+.PHONY: trunk
+trunk: ## Build the page with trunk in target/trunk-release, and check that it has the same files as dist/
+	@scripts/setup.sh build trunk
+	$(WASM_ENV) $(RUN) trunk build --release --locked --dist target/trunk-release
+	diff <(cd dist && find . -type f | sed '$(WITHOUT_HASH)' | sort) \
+		<(cd target/trunk-release && find . -type f | sed '$(WITHOUT_HASH)' | sort)
+
+.PHONY: docs
+docs: ## Build the API documentation in target/doc; warnings are errors
+	@scripts/setup.sh rust
+	RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps --locked
+
+.PHONY: clean
+clean: ## Remove what was built; the installed tools stay
+	rm -rf target dist tests/*/node_modules
+
+# --- After an edit ---------------------------------------------------------------------------------------
 
 .PHONY: fmt
 fmt: ## Format all Rust code
@@ -226,29 +167,79 @@ fmt: ## Format all Rust code
 	cargo fmt --manifest-path tests/bench/Cargo.toml
 	cargo fmt --manifest-path tests/interface/Cargo.toml
 
-.PHONY: docs
-docs: ## Build the API documentation in target/doc; warnings are errors
+.PHONY: translations
+translations: ## Update the catalogues in po/ with the page's words (NEW=de: add a language)
 	@scripts/setup.sh rust
-	RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps --locked
+	$(PAGE) translations $(if $(filter command line,$(origin NEW)),$(NEW))
+
+.PHONY: golden
+golden: ## Update the output in tests/golden/ and the recorded beginning of Play; review the difference before you commit it
+	@scripts/setup.sh rust
+	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-golden
+	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-presenter the_animation_is_up_to_date
+
+.PHONY: mutants
+mutants: ## Switch off each rule of Raft in turn, find a seed that shows the effect, and write it to docs/protocol.md
+	@scripts/setup.sh rust
+	cargo run --release --locked -p mini-raft-server -- mutants --format json --output tests/data/mutants.json
+	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test suite every_seed_is_the_one_that_the_search_found
+
+.PHONY: screenshots
+screenshots: ## Take the pictures of docs/images from the built page (dist/)
+	@scripts/setup.sh browser e2e
+	$(RUN) node scripts/screenshots.mjs
+
+# --- More tests ------------------------------------------------------------------------------------------
+
+.PHONY: test-all
+test-all: ## Test every part, and print how long each took: build, unit, api-test, wasm-test, e2e (BUILT=1: keep the page in dist/)
+	@# The page is built first. Otherwise, the server, which contains it, would be compiled twice.
+	@scripts/timed.sh $(if $(BUILT),,build) unit api-test wasm-test e2e
+
+.PHONY: unit
+unit: ## Run all Rust tests that need no browser: `cargo test`, the TLA+ model, and real processes (TESTED=1: skip the first two)
+	@scripts/setup.sh unit
+	@# Tests of real nodes wait much of the time, so more of them run at once than there are cores.
+	RUST_TEST_THREADS=$${RUST_TEST_THREADS:-$$(($$(getconf _NPROCESSORS_ONLN) + 3))} \
+		cargo test --locked $(NATIVE) --test processes || status=$$?; \
+		$(if $(TESTED),,cargo test --locked --no-fail-fast $(NATIVE);) exit $${status:-0}
+	cargo test $(BUILDER)
+
+.PHONY: wasm-test
+wasm-test: ## Test the page's parts as wasm in headless Chromium
+	@scripts/setup.sh wasm-test browser
+	$(WASM_ENV) scripts/wasm-test.sh
+
+.PHONY: e2e
+e2e: ## Test the built page (dist/) in headless Chromium, and its main parts in Firefox and WebKit; run `make build` first
+	@scripts/setup.sh rust browser $(if $(filter $(OTHER_BROWSERS),$(E2E)),other-browsers) e2e
+	@grep -qs Content-Security-Policy dist/index.html || { \
+		echo "dist/ holds no finished page: run \`make build\` first" >&2; exit 1; }
+	$(if $(filter $(abspath $(WITH_REAL_NODES)),$(abspath $(E2E))),scripts/build-server.sh)
+	$(BROWSER_TESTS) $(E2E)
+
+.PHONY: api-test
+api-test: ## Test the HTTP API with requests generated from its description, clients in Python, nginx and HAProxy
+	@scripts/setup.sh api
+	scripts/api-test.sh
+
+.PHONY: trunk-test
+trunk-test: ## Test `trunk serve`: open its page in headless Chromium, and see it reload after a change
+	@scripts/setup.sh trunk browser e2e
+	@# Trunk 0.21 refuses this value of NO_COLOR.
+	NO_COLOR=1 $(WASM_ENV) $(RUN) node --test --test-timeout=1800000 tests/e2e/trunk-serve.mjs
+
+.PHONY: setup-test
+setup-test: ## Test that set-up downloads tools and compiles those that it cannot download, and what `make test` does if some are missing
+	scripts/setup-test.sh
+	scripts/missing-tools-test.sh
+
+# --- Simulations and long checks -------------------------------------------------------------------------
 
 .PHONY: sim
 sim: ## Run a scenario without a browser (SCENARIO=scenarios/NAME.json)
 	@scripts/setup.sh rust
 	cargo run --release --locked -p mini-raft-server -- sim $(SCENARIO)
-
-.PHONY: start
-start: ## Start five real nodes on ports 8000 to 8004, in .mini-raft/ (`make stop` ends them)
-	@scripts/setup.sh rust
-	cargo run --locked -p mini-raft-server -- start
-
-.PHONY: stop
-stop: ## Stop the nodes of `make start`
-	cargo run --locked -p mini-raft-server -- stop
-
-.PHONY: demo
-demo: ## Show how Raft works on a real cluster: election, replication, fault tolerance
-	@scripts/setup.sh rust
-	cargo run --locked -p mini-raft-server -- demo
 
 .PHONY: check
 check: ## Search 20,000 random scenarios for one in which something goes wrong (SEEDS=A..B for others)
@@ -276,6 +267,11 @@ fuzz: ## Test the parsers with 100,000 hostile inputs each: messages, frames, li
 	@# The parsers' unit tests: for scenarios, links and commands in core, for frames and messages in the server.
 	PROPTEST_CASES=$(CASES) cargo test --release --locked $(CORE) -p mini-raft-node --lib -- hostile damaged any_
 
+.PHONY: torture
+torture: ## Kill, pause and partition the processes of two clusters for half an hour, and check what their clients saw
+	@scripts/setup.sh rust
+	MINI_RAFT_TORTURE=1 cargo test --release --locked -p mini-raft-server --test processes -- --nocapture storms
+
 .PHONY: cov
 cov: ## Measure how much of core/ its own tests cover, and fail below 95 % of the lines
 	@scripts/setup.sh cov
@@ -291,16 +287,7 @@ tla: ## Check the model of Raft in docs/tla with TLC, then runs of the library (
 	@scripts/setup.sh rust
 	scripts/tla.sh
 
-.PHONY: mutants
-mutants: ## Switch off each rule of Raft in turn, find a seed that shows the effect, and write it to docs/protocol.md
-	@scripts/setup.sh rust
-	cargo run --release --locked -p mini-raft-server -- mutants --format json --output tests/data/mutants.json
-	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test suite every_seed_is_the_one_that_the_search_found
-
-.PHONY: screenshots
-screenshots: ## Take the pictures of docs/images from the built page (dist/)
-	@scripts/setup.sh browser e2e
-	$(RUN) node scripts/screenshots.mjs
+# --- Benchmarks ------------------------------------------------------------------------------------------
 
 .PHONY: bench
 bench: ## Compare the Raft code with the crate raft 0.7: entries per second, and instructions if valgrind is installed
@@ -324,6 +311,31 @@ bench-server: ## Measure five real nodes over HTTP with h2load, and compare them
 	@scripts/setup.sh rust
 	scripts/bench-server.sh
 
+# --- Releases --------------------------------------------------------------------------------------------
+
+.PHONY: optimised-test
+optimised-test: ## Build the page as it is published, in target/optimised, and test its main parts in Chromium, Firefox and WebKit
+	@scripts/setup.sh build browser other-browsers e2e
+	$(RUN) $(PAGE) build target/optimised
+	MINI_RAFT_PAGE=target/optimised $(BROWSER_TESTS) $(OTHER_BROWSERS) tests/e2e/{smoke,first-visit,figure8,odds,offline,one-file}.test.mjs
+
+.PHONY: install-test
+install-test: ## Test `cargo install --git` of both programs, and a packed program from an empty folder
+	@scripts/setup.sh rust
+	@grep -qs Content-Security-Policy dist/index.html || $(MAKE) build
+	scripts/build-server.sh
+	scripts/install-test.sh
+
+.PHONY: update-test
+update-test: ## Build the releases, and update a cluster of each node by node while it serves (OLD=FILE: use that program)
+	@scripts/setup.sh rust
+	scripts/update-test.sh $(if $(OLD),"$(OLD)")
+
+.PHONY: cross-check
+cross-check: ## Check with clippy that the program and its tests compile for macOS and Windows
+	@scripts/setup.sh rust
+	scripts/cross-check.sh
+
 .PHONY: package
 package: build ## Pack the program with its page as for a release (TARGET=x86_64-unknown-linux-musl for another platform)
 	cargo build --profile dist --locked -p mini-raft-server --target $(TARGET)
@@ -332,7 +344,3 @@ package: build ## Pack the program with its page as for a release (TARGET=x86_64
 .PHONY: image
 image: ## Build the container image mini-raft (needs docker)
 	docker build -t mini-raft .
-
-.PHONY: clean
-clean: ## Remove what was built; the installed tools stay
-	rm -rf target dist tests/*/node_modules
