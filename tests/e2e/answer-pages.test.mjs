@@ -90,7 +90,7 @@ pageTest("Share links to the answer's page, but an embed code and a saved file k
   assert.equal(await shared(), `${url}saved.html#faq=split-brain`);
 });
 
-pageTest("The service worker downloads no answer's page, lets one through, and shows its answer offline", { ...PAUSED, allow: [OWN_SERVER, /ERR_/] }, async ({ page }) => {
+pageTest("The service worker downloads no answer's page, lets one through, and shows its answer offline", { ...PAUSED, serviceWorkers: "allow", allow: [OWN_SERVER, /ERR_/] }, async ({ page }) => {
   const site = await serveSite({ charset: "ISO-8859-1" });
   const link = `${site.url}questions/zh-Hans/split-brain.html`;
   let question;

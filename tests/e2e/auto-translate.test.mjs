@@ -8,16 +8,13 @@ import { pageTest, sweep } from "./harness.mjs";
 import { translatorOf } from "./translator.mjs";
 import { TIMEOUT_MS } from "./wait.mjs";
 
-/** Requests can be intercepted only without the service worker. */
-const OPTIONS = { ...AFTER_ELECTION, serviceWorkers: "block" };
-
 for (const [name, translator] of sweep([
   ["replaces texts by font elements", { method: "fonts" }],
   ["does so among the page's scripts", { method: "fonts", isIsolated: false }],
   ["rewrites and merges texts", { method: "rewrite" }],
   ["replaces texts and elements by copies", { method: "copies" }],
 ])) {
-  pageTest(`All panels follow the run under a translator that ${name}`, OPTIONS, async (given) => {
+  pageTest(`All panels follow the run under a translator that ${name}`, AFTER_ELECTION, async (given) => {
     const { act, click, press, translated } = await sideBySide(given, translator);
     const tab = (name) => click(`#tab-${name}`);
     await act("a request", (page) => page.locator(".request button").dispatchEvent("click"));
@@ -52,7 +49,7 @@ for (const [name, translator] of sweep([
   });
 }
 
-pageTest("Every kind of page of a lesson follows under a translator", OPTIONS, async (given) => {
+pageTest("Every kind of page of a lesson follows under a translator", AFTER_ELECTION, async (given) => {
   const { act, click } = await sideBySide(given, { method: "fonts" });
   const count = (selector) => given.page.locator(selector).count();
   // These have bold words, names, choices, a number, hints and a rule.

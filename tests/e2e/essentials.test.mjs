@@ -57,7 +57,7 @@ pageTest("A student answers the question of the first lesson, and solves its tas
 /** `make test` runs this file on the page of `make serve`, and `make e2e` on the published page. */
 const IS_PAGE_OF_MAKE_SERVE = basename(DIST) === "serve";
 // The browser asks for a new version of the old worker, which `make serve` does not have.
-const OLD_WORKER = { open: false, fragment: "#s=default&t=1000000", allow: [/^404: .*\/sw\.js\?old$/] };
+const OLD_WORKER = { open: false, serviceWorkers: "allow", fragment: "#s=default&t=1000000", allow: [/^404: .*\/sw\.js\?old$/] };
 
 pageTest("The page of make serve removes an old offline worker, a published page replaces it, and both save a file", OLD_WORKER, async (given) => {
   const { page, site, openPage } = given;

@@ -15,7 +15,7 @@ const PROGRAM = await readFile(join(DIST, WASM));
 const CACHED_BYTES_MAX = 6_553_600;
 const PAUSED = "#s=default&t=1000000&embed=stage";
 /** The browser logs a download that breaks off, even if the page then starts. */
-const BREAKS_OFF = { open: false, serviceWorkers: "block", allow: [/^other host: http:\/\/127\.0\.0\.1:/, /net::ERR_/] };
+const BREAKS_OFF = { open: false, allow: [/^other host: http:\/\/127\.0\.0\.1:/, /net::ERR_/] };
 
 /**
  * Runs `body` with the address of a host that has the files of `site`, and a page `two-frames`. `sendProgram` writes
@@ -88,7 +88,7 @@ pageTest("The page starts although its first download breaks off", BREAKS_OFF, a
   });
 });
 
-const SABOTAGED = { open: false, serviceWorkers: "block", allow: [/on purpose|JSON/] };
+const SABOTAGED = { open: false, allow: [/on purpose|JSON/] };
 
 pageTest("The page reports a failure in the first steps of its start script", SABOTAGED, async ({ page, url }) => {
   await page.route(`${url}index.html`, async (route) => {

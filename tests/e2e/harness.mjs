@@ -87,6 +87,7 @@ after(async () => {
  * - `speed`: the remembered position of the speed slider, from 0 to 100;
  * - `frameMs`: the least time between frames, for a test whose runs are mostly paused;
  * - `open`: if false, the test opens the page itself, with `openPage`;
+ * - `serviceWorkers`: "allow" lets the page install its offline worker, which takes time, and hides requests from `route`;
  * - `wholeBrowser`: if true, the test does not use Chromium's headless shell, which is faster but installs no apps;
  * - `allow`: patterns of errors that the test causes on purpose.
  *
@@ -104,7 +105,7 @@ export function pageTest(name, options, body) {
     const complaints = [];
     const unexpected = () => complaints.filter((complaint) => !allow.some((pattern) => pattern.test(complaint)));
     const newProfile = async () => {
-      const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...contextOptions });
+      const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, serviceWorkers: "block", ...contextOptions });
       contexts.push(context);
       context.setDefaultTimeout(TIMEOUT_MS);
       context.on("page", waitAfterInput);

@@ -12,7 +12,7 @@ const HOSTS = {
 const OWN_SERVER = /^other host: http:\/\/127\.0\.0\.1:/;
 const SERVER_IS_DOWN = /ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/;
 // Any other error fails the test, such as a request for an address that the host does not have.
-const OPTIONS = { open: false, reducedMotion: "reduce", allow: [OWN_SERVER, SERVER_IS_DOWN] };
+const OPTIONS = { open: false, serviceWorkers: "allow", reducedMotion: "reduce", allow: [OWN_SERVER, SERVER_IS_DOWN] };
 
 const showsServers = (page) => page.locator("[data-node]").first().waitFor();
 

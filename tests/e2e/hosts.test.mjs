@@ -11,7 +11,7 @@ const WASM = (await readdir(DIST)).find((name) => name.endsWith(".wasm"));
 const SCRIPT = (await readdir(DIST)).find((name) => /^mini-raft-web.*\.js$/.test(name));
 const PROGRAM = await readFile(join(DIST, WASM));
 const INDEX = await readFile(join(DIST, "index.html"));
-const FAILING = { open: false, allow: [/^other host: http:\/\/127\.0\.0\.1:/, /ERR_|WebAssembly|^exception: |module script/] };
+const FAILING = { open: false, serviceWorkers: "allow", allow: [/^other host: http:\/\/127\.0\.0\.1:/, /ERR_|WebAssembly|^exception: |module script/] };
 
 const starts = (page) => page.locator("[data-clock]").waitFor();
 

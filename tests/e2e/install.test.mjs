@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { pageTest } from "./harness.mjs";
 
-pageTest("The page can be installed", { wholeBrowser: true }, async ({ page, context }) => {
+pageTest("The page can be installed", { wholeBrowser: true, serviceWorkers: "allow" }, async ({ page, context }) => {
   const browser = await context.newCDPSession(page);
   const { data, errors } = await browser.send("Page.getAppManifest");
   assert.deepEqual(errors, []);

@@ -20,8 +20,8 @@ const wordsIn = (tag, english, context) => (tag === "en" ? undefined : MESSAGES[
 const chinese = (english) => wordsIn("zh-Hans", english);
 const HEADING = "Raft keeps five servers in agreement.";
 
-const NO_WORKER = { open: false, serviceWorkers: "block" };
-const OWN_SERVER = { open: false, allow: [/^other host: http:\/\/127\.0\.0\.1:/, /ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/] };
+const NO_WORKER = { open: false };
+const OWN_SERVER = { open: false, serviceWorkers: "allow", allow: [/^other host: http:\/\/127\.0\.0\.1:/, /ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/] };
 
 const folder = await mkdtemp(join(tmpdir(), "mini-raft-language-"));
 after(() => rm(folder, { recursive: true }));

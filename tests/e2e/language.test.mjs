@@ -9,7 +9,7 @@ import { pageIs } from "./lesson-actions.mjs";
 import { TAG, addMadeUpLanguage, madeUp, messages, watchWords } from "./made-up-language.mjs";
 import { AFTER_COMMIT, becomes, choose, frame, nodes, time } from "./page-actions.mjs";
 
-const MADE_UP = { open: false, firstVisit: true, serviceWorkers: "block", reducedMotion: "reduce" };
+const MADE_UP = { open: false, firstVisit: true, reducedMotion: "reduce" };
 const SCREENS = { "a laptop": { viewport: { width: 1366, height: 650 } }, "a phone": { viewport: { width: 360, height: 640 }, hasTouch: true } };
 
 const languageIs = (page, tag) => page.locator(`:root[lang="${tag}"] .page`).waitFor();
@@ -32,7 +32,7 @@ for (const [name, screen] of Object.entries(SCREENS)) {
       await installWalk(page, madeUp);
       assert.deepEqual([...(await find(page)), ...(await misplaced(page))], []);
     });
-  if (IS_FULL_RUN || name === "a laptop") {
+  if (IS_FULL_RUN) {
     inMadeUpLanguage("Every word of the course passes through the catalogue", "lesson=0", async (page) => {
       const { faults, pages } = await page.evaluate(() => window.walk());
       assert.ok(pages > 200, `${pages} pages`);

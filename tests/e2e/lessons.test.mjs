@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
 import { installWalk } from "./course-walk.mjs";
-import { accessibilityFindings, eventually, focusReaches, pageTest, sweep } from "./harness.mjs";
+import { IS_FULL_RUN, accessibilityFindings, eventually, focusReaches, pageTest } from "./harness.mjs";
 import { card, course, openCourse, pageIs, predict, press, proceed, says, taskIsOpen } from "./lesson-actions.mjs";
 import { becomes, choose, chooseScenario, cutIs, frame, isInSight, menu, paused, play, pointOnLane, select, send, speed, switchView, time } from "./page-actions.mjs";
 
@@ -115,21 +115,6 @@ pageTest("A question, its choices and its button stand in one column", { viewpor
     const above = boxes[position - 1];
     assert.ok(!above || box.y >= above.y + above.height - 1, `${parts[position]} is below the part before it`);
   }
-});
-
-pageTest("Every step of every lesson fits a laptop without scrolling", { viewport: LAPTOP, fragment: "#lesson=0", reducedMotion: "reduce", frameMs: 0 }, async ({ page }) => {
-  const tooLong = [];
-  for (let lesson = 0; lesson <= 16; lesson++) {
-    for (let step = 1, steps = 1; step <= steps; step++) {
-      await page.evaluate((link) => (location.hash = link), `lesson=${lesson}.${step}`);
-      const place = page.locator(".lesson-place", { hasText: `Lesson ${lesson} · step ${step} of` });
-      steps = Number((await place.textContent()).match(/\d+$/)[0]);
-      await frame(page);
-      const lacking = await page.evaluate(() => document.documentElement.scrollHeight - innerHeight);
-      if (lacking > 1) tooLong.push(`${lesson}.${step} lacks ${lacking} px`);
-    }
-  }
-  assert.deepEqual(tooLong, []);
 });
 
 pageTest("A task says when it has failed, and a shown solution does not count", { fragment: "#lesson=1.5" }, async ({ page }) => {
@@ -264,11 +249,33 @@ pageTest("The progress is saved as a file, and opened in another browser", { fra
   await eventually(other, "the step after the question", () => location.hash === "#lesson=1.3");
 });
 
-for (const [screen, viewport, flag] of sweep([["laptop", LAPTOP, ""], ["projector", { width: 1280, height: 720 }, "&projector"]])) {
-  pageTest(`Nothing of any card is cut off on a ${screen}`, { viewport, fragment: `#lesson=0${flag}`, reducedMotion: "reduce", frameMs: 0 }, async ({ page }) => {
-    await installWalk(page);
-    const { faults, pages } = await page.evaluate(() => window.walk());
-    assert.deepEqual(faults, []);
-    assert.ok(pages > 200, `only ${pages} cards`);
-  });
+/** Runs in the page. Notes by how much each step of a lesson is too long for the window, before any hint is shown. */
+function measureSteps() {
+  window.lackingPixels = {};
+  window.onPage = () => {
+    const isLesson = location.hash.startsWith("#lesson");
+    if (isLesson) window.lackingPixels[location.hash] ??= document.documentElement.scrollHeight - innerHeight;
+  };
+}
+
+async function assertNothingIsCut(page) {
+  await installWalk(page);
+  const { faults, pages } = await page.evaluate(() => window.walk());
+  assert.deepEqual(faults, []);
+  assert.ok(pages > 200, `only ${pages} cards`);
+}
+
+const WALK = { fragment: "#lesson=0", reducedMotion: "reduce", frameMs: 0 };
+
+pageTest("Nothing of any card is cut off on a laptop, and every step fits without scrolling", { ...WALK, viewport: LAPTOP }, async ({ page }) => {
+  await page.evaluate(measureSteps);
+  await assertNothingIsCut(page);
+  const steps = Object.entries(await page.evaluate(() => window.lackingPixels));
+  assert.ok(steps.length > 100, `only ${steps.length} steps`);
+  assert.deepEqual(steps.filter(([, lacking]) => lacking > 1), []);
+});
+
+if (IS_FULL_RUN) {
+  const projector = { ...WALK, fragment: "#lesson=0&projector", viewport: { width: 1280, height: 720 } };
+  pageTest("Nothing of any card is cut off on a projector", projector, ({ page }) => assertNothingIsCut(page));
 }

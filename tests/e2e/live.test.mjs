@@ -55,7 +55,7 @@ test("A node sends the page's program with Brotli or gzip", async () => {
 });
 
 // The page comes from the cluster, not from the harness's server. Requests to crashed or isolated nodes fail.
-const options = { open: false, allow: [/^other host: http:\/\/127\.0\.0\.1:/, /\b(412|50[34])\b/, /ERR_/] };
+const options = { open: false, serviceWorkers: "allow", allow: [/^other host: http:\/\/127\.0\.0\.1:/, /\b(412|50[34])\b/, /ERR_/] };
 
 pageTest("A node serves the page of an answer, which shows its own run and not the cluster", { ...options, reducedMotion: "reduce" }, async ({ page }) => {
   await page.goto(`${urls[NODES[0]]}/questions/`);

@@ -47,7 +47,7 @@ pageTest("The page shows how much of a compressed program has arrived, and what 
   await page.getByText(/could not start.*load the page again/).waitFor();
 });
 
-const update = { open: false, allow: [OWN_SERVER, /ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/] };
+const update = { open: false, serviceWorkers: "allow", allow: [OWN_SERVER, /ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/] };
 
 pageTest("A new version is downloaded once, and then works offline", update, async ({ page }) => {
   const folder = await mkdtemp(join(tmpdir(), "mini-raft-update-"));

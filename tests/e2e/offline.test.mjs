@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 
 import { eventuallyAsync, pageTest } from "./harness.mjs";
 
-const options = { allow: [/ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/, /\b503\b/] };
+const options = { serviceWorkers: "allow", allow: [/ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/, /\b503\b/] };
 
 pageTest("After one visit, the page opens even if its server fails, does not respond or is down", options, async (given) => {
   const { page, site, url, openPage } = given;

@@ -39,7 +39,7 @@ async function open(newProfile, { path }, url = pathToFileURL(path).href) {
   return { page, requests };
 }
 
-pageTest("A saved file opens the same moment without a request, gives the odds, and saves itself again", AFTER_COMMIT, async ({ page, newProfile }) => {
+pageTest("A saved file opens the same moment without a request, gives the odds, and saves itself again", { ...AFTER_COMMIT, serviceWorkers: "allow" }, async ({ page, newProfile }) => {
   const before = [await time(page), await nodes(page)];
   const file = await save(page);
   assert.equal(file.name, "five-nodes-and-a-client.html");
@@ -118,7 +118,7 @@ pageTest("A file works on a host that declares another encoding, and says so if 
   await page.getByText(/could not start.*may be damaged/).waitFor();
 });
 
-const WRONG_PART = { ...AFTER_COMMIT, serviceWorkers: "block", allow: [/integrity|ERR_/] };
+const WRONG_PART = { ...AFTER_COMMIT, allow: [/integrity|ERR_/] };
 
 pageTest("No file is saved with a part that the host has sent wrong", WRONG_PART, async ({ page }) => {
   await page.route(/\.wasm$/, (route) => route.fulfill({ contentType: "application/wasm", body: "half" }));

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 
-import { pageTest, sweep } from "./harness.mjs";
+import { IS_FULL_RUN, pageTest, sweep } from "./harness.mjs";
 import { overlaps, panelOverlaps } from "./overlaps.mjs";
 import { frame } from "./page-actions.mjs";
 
@@ -83,7 +83,10 @@ function hasChineseFont() {
   return context.measureText("领").width > 90;
 }
 
-const LESSONS = readdirSync(new URL("../../lessons", import.meta.url)).filter((name) => !name.includes("questions")).length;
+const LESSON_FILES = readdirSync(new URL("../../lessons", import.meta.url)).filter((name) => !name.includes("questions"));
+/** In every run, the walks in lessons.test.mjs and phone.test.mjs look for overlaps in the English course. */
+const LESSONS = IS_FULL_RUN ? LESSON_FILES.length : 0;
+const LEAST = IS_FULL_RUN ? { moments: 150, badges: 50 } : { moments: 40, badges: 10 };
 
 for (const [name, { fragment = "#view=play", ...screen }] of sweep(Object.entries(SCREENS))) {
   for (const language of ["en", "zh-Hans"]) {
@@ -93,7 +96,7 @@ for (const [name, { fragment = "#view=play", ...screen }] of sweep(Object.entrie
       await page.evaluate(`window.overlaps = ${overlaps}; 0`);
       const { faults, moments, badges } = await page.evaluate(visit, { scenarios: SCENARIOS, lessons: LESSONS, language });
       assert.deepEqual(faults, []);
-      assert.ok(moments > 150 && badges > 50, `${badges} badges in ${moments} moments`);
+      assert.ok(moments > LEAST.moments && badges > LEAST.badges, `${badges} badges in ${moments} moments`);
     });
   }
 }

@@ -238,25 +238,6 @@ export function log(page, name) {
   );
 }
 
-/** Waits until these nodes show the same log, with at least `least` entries, all of them applied. */
-export function logsAgree(page, { names = NODES, least = 1 } = {}) {
-  return eventually(
-    page,
-    `the logs of ${names} are equal`,
-    ({ names, least }) => {
-      const [first, ...others] = names.map((name) =>
-        [...document.querySelectorAll(`[data-log^="${name}:"]`)]
-          .map(({ dataset, textContent }) => `${dataset.log.split(":")[1]} ${dataset.term} ${textContent} ${dataset.state}`)
-          .sort()
-          .join("\n"),
-      );
-      const applied = first.split("\n").every((line) => line.endsWith(" applied"));
-      return first.split("\n").length >= least && applied && others.every((other) => other === first);
-    },
-    { names, least },
-  );
-}
-
 /** Returns the point of the window at this part of a lane, just beside its line. */
 export function pointOnLane(page, from, to, part = 0.5) {
   return page.locator(`[data-link="${from}:${to}"] .lane-hit`).evaluate((area, part) => {

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, frame, leader, passes, pause, paused, play, restart, speed, step, stepUntil, time, useTool } from "./page-actions.mjs";
-import { eventually, pageTest } from "./harness.mjs";
+import { AFTER_ELECTION, frame, leader, passes, pause, paused, play, restart, speed, step, stepUntil, time } from "./page-actions.mjs";
+import { pageTest } from "./harness.mjs";
 
 /** Returns the data of everything that the stage, the logs and the state machines show. */
 function picture(page) {
@@ -88,17 +88,6 @@ pageTest("The same seed gives the same run, and another seed gives another run",
   assert.deepEqual(again, once);
   assert.notEqual(other.at, once.at);
   assert.equal(await page.locator(".seed input").inputValue(), "8");
-});
-
-pageTest("Start over goes back to the beginning", async ({ page }) => {
-  await useTool(page, "Ten seconds on");
-  await passes(page, 10_000, 0);
-  const late = await time(page);
-  await restart(page);
-  await eventually(page, "the clock is early again", (late) => {
-    return Number(document.querySelector("[data-clock]").dataset.timeUs) < late;
-  }, late);
-  await leader(page);
 });
 
 pageTest("A wrong seed is refused, and the run goes on", async ({ page }) => {

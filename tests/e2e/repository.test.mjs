@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { accessibilityFindings, pageTest } from "./harness.mjs";
 
 const REPOSITORY = "https://example.org/me/raft";
-const OPTIONS = { open: false, serviceWorkers: "block" };
+const OPTIONS = { open: false };
 
 /** Opens the page as if it had been built with this address. */
 async function openWith(repository, { context, url, openPage }) {

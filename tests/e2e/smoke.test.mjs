@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { pageTest } from "./harness.mjs";
 import { DIST, serveSite } from "./static-server.mjs";
 
-pageTest("The page starts under a path that is not the root", async ({ page, url }) => {
+pageTest("The page starts under a path that is not the root", { serviceWorkers: "allow" }, async ({ page, url }) => {
   assert.ok(new URL(url).pathname.length > 1);
   assert.match(await page.title(), /Mini-Raft/);
 });
@@ -53,7 +53,7 @@ pageTest("The Content-Security-Policy blocks requests to other hosts", refused, 
 });
 
 for (const part of ["js", "wasm"]) {
-  const broken = { open: false, serviceWorkers: "block", allow: [/ERR_FAILED|Failed to fetch/] };
+  const broken = { open: false, allow: [/ERR_FAILED|Failed to fetch/] };
   pageTest(`The page says that it could not start if its ${part} file does not load`, broken, async ({ page, url }) => {
     await page.route(new RegExp(`/mini-raft-web[^/]*\\.${part}$`), (route) => route.abort("failed"));
     await page.goto(url);

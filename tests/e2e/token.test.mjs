@@ -40,7 +40,7 @@ after(async () => {
   await rm(dir, { recursive: true });
 });
 
-const options = { open: false, allow: [/^other host: http:\/\/127\.0\.0\.1:/, /\b401\b/, /ERR_/] };
+const options = { open: false, serviceWorkers: "allow", allow: [/^other host: http:\/\/127\.0\.0\.1:/, /\b401\b/, /ERR_/] };
 
 /** Waits for the dialog that asks for the token. Returns the dialog and its field. */
 async function asked(page) {
