@@ -19,7 +19,7 @@ const HEAD_HEIGHT: f64 = 30.0;
 const PADDING: f64 = 6.0;
 /// The distance between two places that are tried, and from the edge of the stage.
 const STEP: f64 = 6.0;
-/// How far a menu may reach below the stage, over the caption or the logs.
+/// How far a menu may reach below a crowded stage.
 const OVERHANG: f64 = 56.0;
 /// Another column is worth it if it brings the menu this much nearer to its node.
 const COLUMN_COST: f64 = 60.0;
@@ -67,7 +67,19 @@ pub fn menu_layout(
     geometry: &Geometry,
     node: u32,
     items: usize,
+    item_size: (f64, f64),
+) -> Option<MenuLayout> {
+    // In a lesson, the stage ends at the bar, which covers whatever reaches below it.
+    let within_stage = nearest_layout(geometry, node, items, item_size, geometry.height);
+    within_stage.or_else(|| nearest_layout(geometry, node, items, item_size, geometry.height + OVERHANG))
+}
+
+fn nearest_layout(
+    geometry: &Geometry,
+    node: u32,
+    items: usize,
     (item_width, item_height): (f64, f64),
+    bottom: f64,
 ) -> Option<MenuLayout> {
     let nodes: Vec<Point> = (0..geometry.nodes).map(|node| geometry.node(node)).collect();
     let own = geometry.node(node);
@@ -76,7 +88,7 @@ pub fn menu_layout(
     for columns in 1..=COLUMNS_MAX {
         let width = columns as f64 * item_width + 2.0 * PADDING;
         let height = items.div_ceil(columns) as f64 * item_height + HEAD_HEIGHT + 2.0 * PADDING;
-        for y in centres(height, geometry.height + OVERHANG) {
+        for y in centres(height, bottom) {
             for x in centres(width, geometry.width) {
                 let area = Rectangle { centre: Point { x, y }, width, height };
                 let layout = MenuLayout { area, columns, item_width };
@@ -173,6 +185,20 @@ mod tests {
                 let card = Rectangle { centre, width: CARD_WIDTH, height: CARD_HEIGHT };
                 assert!(card.distance(from).min(card.distance(to)) >= geometry.node_reach());
                 assert!(card.distance(at) > 20.0);
+            }
+        }
+    }
+
+    #[test]
+    fn a_menu_stays_within_a_stage_that_has_room() {
+        for (width, height) in [(792.0, 784.0), (751.0, 534.0), (1056.0, 950.0)] {
+            let geometry = Geometry::new(width, height, 5);
+            for node in 0..5 {
+                for items in 1..=3 {
+                    let layout = menu_layout(&geometry, node, items, item_size(&[], true));
+                    let area = layout.expect("there is room").area;
+                    assert!(area.top() + area.height <= height, "node-{node} at {width}, {items} items");
+                }
             }
         }
     }
