@@ -31,8 +31,9 @@ pageTest("A partition moves servers only if no line can part its groups, and not
   const before = await seats();
   for (const other of NODES.slice(1)) await toggle("node-0", other, true);
   await page.getByRole("img", { name: "The group of node-0: 1 of 5: cannot decide." }).waitFor();
-  for (const other of ["node-1", "node-3", "node-4"]) await toggle("node-2", other, true);
+  assert.deepEqual(await seats(), before);
   await page.locator('[data-node="node-3"]').hover();
+  for (const other of ["node-1", "node-3", "node-4"]) await toggle("node-2", other, true);
   await toggle("node-0", "node-2", false);
   assert.deepEqual(await seats(), before);
   await page.mouse.move(0, 0);

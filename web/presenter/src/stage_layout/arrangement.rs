@@ -30,44 +30,62 @@ impl Arrangement {
         }
     }
 
-    /// Returns the servers in the order of the seats. A border can only enclose neighbours, so servers swap seats where
-    /// that is necessary.
+    /// Returns the servers in the order of the seats.
+    ///
+    /// Each group sits on consecutive seats, or else a link within it would pass between other groups. As few servers
+    /// move as possible: for the groups {A, C} and {B, D, E}, B and C swap, which gives `A C B D E`.
     pub(super) fn seating(&self, nodes: u32) -> Vec<NodeId> {
-        let mut seating: Vec<NodeId> = (0..nodes).map(NodeId).collect();
-        for group in self.enclosed().iter().rev() {
-            seat_together(&mut seating, group);
-        }
-        // The swaps for one group may have scattered another. A group that sits together has two gaps, one at each end.
-        let is_scattered = self.enclosed().iter().any(|group| gaps(&seating, group).count() > 2);
-        if is_scattered && let Arrangement::Partition(groups) = self {
-            return groups.concat();
-        }
-        seating
+        let Arrangement::Partition(groups) = self else { return (0..nodes).map(NodeId).collect() };
+        // A server that is alone can take any seat that is left.
+        let singles = groups.iter().take_while(|group| group.len() == 1).count();
+        let seats = best_seating(&vec![None; nodes as usize], &groups[singles..]);
+        seats.expect("the groups fit one after the other").into_iter().flatten().collect()
     }
 }
 
-/// Moves a group onto consecutive seats of the ring, with as few swaps as possible.
-///
-/// For the group {A, C} in `A B C D E`, the first two seats are such a row. B and C swap, which gives `A C B D E`.
-fn seat_together(seating: &mut [NodeId], group: &[NodeId]) {
-    let seats = seating.len();
-    let row_from = |first| (first..first + group.len()).map(move |seat| seat % seats);
-    let has_member = |seat: &usize| group.contains(&seating[*seat]);
-    let first =
-        (0..seats).min_by_key(|first| row_from(*first).filter(|seat| !has_member(seat)).count()).unwrap_or(0);
-    let others_in_row = row_from(first).filter(|seat| !has_member(seat));
-    let members_outside =
-        (0..seats).filter(has_member).filter(|seat| row_from(first).all(|in_row| in_row != *seat));
-    let swaps: Vec<_> = others_in_row.zip(members_outside).collect();
-    for (one, other) in swaps {
-        seating.swap(one, other);
+/// Gives each group a row of free seats, and the remaining servers the rest, so that the fewest servers move. `None` if
+/// the groups do not fit.
+fn best_seating(seats: &[Option<NodeId>], groups: &[Vec<NodeId>]) -> Option<Vec<Option<NodeId>>> {
+    let Some((group, others)) = groups.split_first() else {
+        let all: Vec<NodeId> = (0..seats.len() as u32).map(NodeId).collect();
+        return Some(filled(seats, &all, &all));
+    };
+    let mut best: Option<Vec<Option<NodeId>>> = None;
+    for first in 0..seats.len() {
+        let row: Vec<NodeId> =
+            (first..first + group.len()).map(|seat| NodeId((seat % seats.len()) as u32)).collect();
+        if row.iter().any(|seat| seats[seat.0 as usize].is_some()) {
+            continue;
+        }
+        if let Some(seating) = best_seating(&filled(seats, &row, group), others)
+            && best.as_ref().is_none_or(|best| moves(&seating) < moves(best))
+        {
+            best = Some(seating);
+        }
     }
+    best
 }
 
-/// Returns the neighbours on the ring of which only one is in this group, each pair clockwise.
-pub(super) fn gaps(seating: &[NodeId], group: &[NodeId]) -> impl Iterator<Item = (NodeId, NodeId)> {
-    let neighbours = seating.iter().copied().zip(seating.iter().copied().cycle().skip(1));
-    neighbours.filter(|(one, next)| group.contains(one) != group.contains(next))
+/// Puts those of these servers that have no seat yet onto the free seats of a row. The row names each seat by its
+/// usual owner, who keeps it if possible.
+fn filled(seats: &[Option<NodeId>], row: &[NodeId], servers: &[NodeId]) -> Vec<Option<NodeId>> {
+    let mut seats = seats.to_vec();
+    for id in servers {
+        if row.contains(id) && seats[id.0 as usize].is_none() && !seats.contains(&Some(*id)) {
+            seats[id.0 as usize] = Some(*id);
+        }
+    }
+    for seat in row {
+        if seats[seat.0 as usize].is_none() {
+            seats[seat.0 as usize] = servers.iter().copied().find(|id| !seats.contains(&Some(*id)));
+        }
+    }
+    seats
+}
+
+/// Counts the servers that are not on their usual seats.
+fn moves(seats: &[Option<NodeId>]) -> usize {
+    (0..).zip(seats).filter(|(seat, id)| **id != Some(NodeId(*seat))).count()
 }
 
 /// Returns the groups of a split network. `None` if there is only one, or if a link between two works in one direction.

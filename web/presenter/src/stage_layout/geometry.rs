@@ -3,14 +3,18 @@
 
 mod borders;
 mod corners;
+mod crosses;
 mod lanes;
 mod ring;
 mod sites;
+#[cfg(test)]
+mod wall_tests;
 
 use mini_raft_core::raft::NodeId;
 
 pub use self::corners::{CLIENT_SIZE, Corners, VisitorSeat};
-pub(super) use self::lanes::HALFWAY;
+use self::crosses::Cross;
+pub(crate) use self::lanes::{ARROW_OFFSET, HALFWAY};
 pub use self::sites::{DISTANCE_SIZE, SITE_NAME_SIZE, SiteArea};
 use super::arrangement::Arrangement;
 use crate::graphics::plane::{LineSegment, Point, Rectangle};
@@ -19,8 +23,8 @@ use crate::graphics::plane::{LineSegment, Point, Rectangle};
 pub const NODE_RADIUS: f64 = 54.0;
 /// The radius of the space that a node needs with its power button and its halo, in the same units.
 const NODE_REACH: f64 = 63.0;
-/// How far a crown reaches above the centre.
-const CROWN_REACH: f64 = 66.0;
+/// How far a crown reaches above the centre, with its stroke.
+const CROWN_REACH: f64 = 69.0;
 /// How far its middle is above the centre, and its height with its tip.
 const CROWN_MIDDLE: f64 = 59.5;
 const CROWN_HEIGHT: f64 = 17.0;
@@ -105,7 +109,8 @@ pub struct Geometry {
     pub scale: f64,
     /// Which nodes belong together.
     pub arrangement: Arrangement,
-    /// The lines between the groups of a partition, in short pieces.
+    /// The lines between the groups of a partition, in short pieces. Empty if a line would cross a link within a
+    /// group.
     pub borders: Vec<LineSegment>,
     /// The area of each group of a partition but the largest, as a polygon.
     pub outlines: Vec<Vec<Point>>,
@@ -115,6 +120,9 @@ pub struct Geometry {
     pub corners: Corners,
     corner_width: f64,
     centres: Vec<Point>,
+    crosses: Vec<Cross>,
+    /// The lanes that are cut while the opposite direction is not, each as its sender and its receiver.
+    one_way_cuts: Vec<(NodeId, NodeId)>,
 }
 
 impl Geometry {
@@ -139,6 +147,8 @@ impl Geometry {
             corners: Corners::default(),
             corner_width: 0.0,
             centres: Vec::new(),
+            crosses: Vec::new(),
+            one_way_cuts: Vec::new(),
         };
         geometry.fit_ring();
         // So far, the centres are in the order of the seats. Put them in the order of the nodes.
@@ -147,7 +157,8 @@ impl Geometry {
             geometry.centres[node.0 as usize] = seat;
         }
         geometry.corner_width = geometry.free_corner_width();
-        geometry.draw_borders(&seating);
+        geometry.draw_borders();
+        geometry.place_crosses();
         geometry
     }
 
@@ -226,9 +237,14 @@ impl Geometry {
         }
     }
 
-    /// Returns the distance from the largest badge that a node can have, whose corners are round.
+    /// Returns the largest badge that a node can have, as a rectangle and the round margin around it.
+    fn rounded_badge(&self, node: u32) -> (Rectangle, f64) {
+        (self.badge(node).grown(-BADGE_CORNER_RADIUS), BADGE_CORNER_RADIUS)
+    }
+
     fn distance_from_badge(&self, node: u32, to: Point) -> f64 {
-        self.badge(node).grown(-BADGE_CORNER_RADIUS).distance(to) - BADGE_CORNER_RADIUS
+        let (inner, margin) = self.rounded_badge(node);
+        inner.distance(to) - margin
     }
 
     /// The area of the crown that a node wears as a leader.
@@ -398,7 +414,7 @@ mod tests {
     }
 
     #[test]
-    fn every_partition_uses_the_seats_of_the_ring_and_its_messages_end_at_a_border() {
+    fn every_partition_uses_the_seats_of_the_ring_and_no_border_touches_a_node() {
         for (size, nodes) in (2..=7).flat_map(|nodes| [((820.0, 440.0), nodes), ((390.0, 310.0), nodes)]) {
             let ring = Geometry::new(size.0, size.1, nodes);
             for partition in partitions(nodes) {
@@ -413,14 +429,6 @@ mod tests {
                     !geometry.centres.iter().any(|at| is_near_border(*at, NODE_RADIUS * ring.scale)),
                     "{case}"
                 );
-                for (a, b) in (0..nodes).flat_map(|a| (0..nodes).map(move |b| (a, b))) {
-                    let ends = (RouteEnd::Node(a), RouteEnd::Node(b));
-                    let lost_at = geometry.on_lane(ends, &geometry.lane(ends.0, ends.1), 0.5);
-                    assert!(
-                        !geometry.are_apart(a, b) || is_near_border(lost_at, 0.01),
-                        "{a} to {b} in {case}"
-                    );
-                }
             }
         }
     }
@@ -491,7 +499,8 @@ mod tests {
                 .count()
         };
         assert_eq!(moved(&[&[0, 4], &[1, 2, 3]]), 0);
-        assert_eq!(moved(&[&[0], &[2], &[1, 3, 4]]), 0);
+        assert_eq!(moved(&[&[0], &[1], &[2, 3, 4]]), 0);
+        assert_eq!(moved(&[&[0], &[2], &[1, 3, 4]]), 2);
         assert_eq!(moved(&[&[1, 3], &[0, 2, 4]]), 2);
     }
 

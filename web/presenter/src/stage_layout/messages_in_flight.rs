@@ -6,6 +6,7 @@ use std::sync::Arc;
 use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
 use mini_raft_core::sim::event::ClientAnswer;
 use mini_raft_core::sim::{DropReason, Endpoint, Flight, Machine, NetworkPayload, Status, World};
+use mini_raft_sim::servers;
 
 use super::geometry::{Geometry, HALFWAY, RouteEnd};
 use crate::analysis::visitor::person_position;
@@ -155,7 +156,6 @@ const DUPLICATE_GAP: f64 = 20.0;
 
 /// Adds the present positions of the messages in flight to `placed`.
 pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<PlacedFlight>) {
-    let now = world.now();
     let gap = DUPLICATE_GAP * geometry.text_scale();
     // Hundreds of messages share a few lanes, so each lane is computed only once.
     let mut lanes: Vec<((RouteEnd, RouteEnd), LineSegment)> = Vec::new();
@@ -175,10 +175,7 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
             }
         };
         let motion = if flight.held() { Motion::Held } else { Motion::Flying };
-        let cut = ends_at_cut(world, flight).then(|| geometry.cut(ends, &lane));
-        // A delayed message is lost later than at half-time, and waits at the cut until then.
-        let progress_max = if cut.is_some() { HALFWAY } else { 1.0 };
-        let at = geometry.on_lane(ends, &lane, flight.progress(now).min(progress_max));
+        let (at, cut) = position(world, geometry, flight, ends, &lane);
         let heading = lane.heading();
         let payload = Arc::as_ptr(&flight.payload);
         // A duplicate moves aside just enough to keep the gap to the previous copy, by Pythagoras.
@@ -201,6 +198,23 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
     }
 }
 
+/// Returns where a message is now, and where its way ends if its link is broken.
+pub(crate) fn position(
+    world: &World,
+    geometry: &Geometry,
+    flight: &Flight,
+    ends: (RouteEnd, RouteEnd),
+    lane: &LineSegment,
+) -> (Point, Option<Point>) {
+    let progress = flight.progress(world.now());
+    if !ends_at_cut(world, flight) {
+        return (geometry.on_lane(ends, lane, progress), None);
+    }
+    // A broken link loses a message at half-time. A delayed one is lost later, and waits at the dead end until then.
+    let dead_end = geometry.dead_end(ends, lane);
+    (lane.from.towards(dead_end, (progress / HALFWAY).min(1.0)), Some(dead_end))
+}
+
 /// Returns the messages to draw. Those that pile up at a paused server take no room from the others.
 fn drawn_flights(world: &World) -> impl Iterator<Item = &Flight> {
     let mut waiting = Vec::new();
@@ -221,7 +235,10 @@ fn ends_at_cut(world: &World, flight: &Flight) -> bool {
         return false;
     }
     let (Endpoint::Node(from), Endpoint::Node(to)) = (&flight.from, &flight.to) else { return false };
-    matches!(flight.lost, Some((_, DropReason::Cut))) || world.network().is_cut(*from, *to)
+    let is_lost_to_broken_link = flight
+        .lost
+        .is_some_and(|(_, reason)| reason == DropReason::Cut || !servers::works(world, *from, *to));
+    is_lost_to_broken_link || world.network().is_cut(*from, *to)
 }
 
 /// Whether this is a crashed server. A real one from which nothing was ever heard may well run.

@@ -148,7 +148,9 @@ fn Lane(
         move || view.read().geometry.cut((RouteEnd::Node(from), RouteEnd::Node(to)), &segment.read());
     // The cross is turned back, so that it never looks like a plus.
     let cross_transform = move || {
-        format!("translate({:.1} 0) rotate({:.2})", segment.read().from.distance(cross_position()), -angle())
+        let distance = segment.read().from.distance(cross_position());
+        let scale = view.read().geometry.cross_scale(from, to);
+        format!("translate({distance:.1} 0) rotate({:.2}) scale({scale:.2})", -angle())
     };
     // If both directions are alike, the link is one line, and each lane draws half of it. If only one is cut, each lane
     // is an arrow of full length.

@@ -25,6 +25,8 @@ const NAME_BASELINE: f64 = 19.0;
 const NAME_MARGIN: f64 = 2.0;
 /// The part of a person's width that is left out when its request is centred, which brings the two closer.
 const REQUEST_OVERLAP: f64 = 4.0;
+/// The least distance between a badge and a border.
+const BADGE_GAP: f64 = 1.0;
 /// What `Corners::side` returns for the client on the right.
 const RIGHT_CORNER: usize = 1;
 /// The classes of the sites' areas, in their order.
@@ -44,7 +46,8 @@ pub struct Drawing {
 /// Returns the pictures of a scene whose servers have these badges.
 pub fn drawing(scene: &Scene, badges: &[Badge]) -> Drawing {
     let geometry = &scene.geometry;
-    let (mut badges, mut taken): (Vec<_>, Vec<_>) = badges.iter().map(|badge| badge.draw(geometry)).unzip();
+    let (mut badges, badge_areas): (Vec<_>, Vec<_>) = badges.iter().map(|badge| badge.draw(geometry)).unzip();
+    let mut taken = badge_areas.clone();
     // A screen reader gets every report, also those that the note leaves out.
     badges.extend(scene.faces.iter().filter_map(spoken_report));
     if !scene.reason_sentences.is_empty() {
@@ -75,11 +78,15 @@ pub fn drawing(scene: &Scene, badges: &[Badge]) -> Drawing {
         }
     }
     if !scene.groups.is_empty() && !geometry.borders.is_empty() {
-        // The border leaves a gap for a client, which is on no side: it reaches all servers.
-        let pieces = geometry
-            .borders
+        // The border leaves a gap for a client, which is on no side: it reaches all servers. On a low stage, it may
+        // also have to pass behind a badge.
+        let gaps: Vec<Rectangle> = badge_areas
             .iter()
-            .filter(|piece| !client_areas.iter().any(|area| area.is_crossed_by(piece)));
+            .map(|area| area.grown(BADGE_GAP))
+            .chain(client_areas.iter().copied())
+            .collect();
+        let pieces =
+            geometry.borders.iter().filter(|piece| !gaps.iter().any(|area| area.is_crossed_by(piece)));
         background.push(lines(PictureKind::Border, "crack", pieces));
     }
     draw_clients(scene, &mut background);

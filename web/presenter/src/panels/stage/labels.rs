@@ -4,7 +4,7 @@
 use crate::cluster_view::nodes::StageView;
 use crate::graphics::node_state::NodeState;
 use crate::graphics::plane::{Point, Rectangle};
-use crate::stage_layout::geometry::{Geometry, NODE_RADIUS, RouteEnd};
+use crate::stage_layout::geometry::{ARROW_OFFSET, Geometry, NODE_RADIUS, RouteEnd};
 use crate::stage_layout::messages_in_flight::PlacedFlight;
 
 /// Maximum number of messages with words. If more are in flight, nobody could read them, and all are marks.
@@ -25,8 +25,6 @@ const HIDING_HEIGHT_RATIO: f64 = 1.5;
 
 /// The width and the height of the cross on a broken link, with its stroke, in CSS pixels.
 pub const CROSS_SIZE: f64 = 16.0;
-/// How far style/stage/lanes.css moves each direction to its right if only one is cut, in CSS pixels.
-const ARROW_OFFSET: f64 = 6.0;
 
 /// Returns the areas of the crosses on broken links, and of the leaders' crowns.
 pub fn crosses_and_crowns(stage: &StageView) -> Vec<Rectangle> {

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use mini_raft_core::raft::NodeId;
 use mini_raft_core::scenario::{Scenario, builtin};
+use mini_raft_core::sim::Endpoint;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Parts;
 
@@ -13,11 +15,13 @@ use super::scene::{Scene, hides_data, scene};
 use super::servers::Face;
 use super::slide::slide_logs;
 use crate::analysis::tally::Answer;
+use crate::graphics::plane::LineSegment;
 use crate::graphics::text_width::{fitted, text_width};
 use crate::msg::{ClusterMsg, CourseMsg, Msg, PageView, PlaybackMsg, Selection, SelectionMsg};
 use crate::panels::what_if::view::{Overlays, what_if_view};
 use crate::session::{Movement, PageSession};
 use crate::stage_layout::arrangement::Arrangement;
+use crate::stage_layout::messages_in_flight::place_flights;
 use crate::test_support::random_runs::{PAPER, playing, scenario, set};
 
 const LAPTOP_STAGE: (f64, f64) = (820.0, 436.0);
@@ -310,6 +314,45 @@ fn servers_stay_under_the_pointer_and_glide_only_if_they_may() {
     session.update(ClusterMsg::HealAll);
     session.arrange(1_000.0, &|| Movement::Jump);
     assert_eq!(session.player.stage.geometry, ring);
+}
+
+#[test]
+fn no_message_passes_the_wall_around_a_server_whose_links_are_cut_or_lose_everything() {
+    let cuts = r#"{"at_ms": 300, "do": "partition", "groups": [["node-1", "node-2"]]}"#;
+    let losses = r#"{"at_ms": 300, "do": "network", "from": "node-0", "loss": 1},
+        {"at_ms": 300, "do": "network", "to": "node-0", "loss": 1}"#;
+    for steps in [cuts, losses] {
+        let mut session = playing(&story("", steps), 1.0);
+        let mut judged = 0;
+        for ms in 320..600 {
+            run_to(&mut session, ms);
+            let world = session.world();
+            let geometry = &session.player.stage.geometry;
+            let mut placed = Vec::new();
+            place_flights(world, geometry, &mut placed);
+            for message in placed {
+                let flight = world.flight(message.id).expect("it is in flight");
+                if let (Endpoint::Node(from), Endpoint::Node(to)) = (&flight.from, &flight.to) {
+                    let sender = geometry.node(from.0);
+                    let flown = LineSegment { from: sender, to: sender.towards(message.at, 0.99) };
+                    assert!(geometry.borders.iter().all(|piece| flown.crossing(piece).is_none()), "{ms}");
+                    judged += usize::from(geometry.are_apart(from.0, to.0) && !geometry.borders.is_empty());
+                }
+            }
+        }
+        assert!(judged > 20, "{judged} with {steps}");
+    }
+}
+
+#[test]
+fn the_crosses_make_room_for_the_arrows_of_a_link_that_is_cut_one_way() {
+    let mut session = playing(&scenario(1, 7, PAPER), 1.0);
+    let mut expected = session.player.stage.geometry.clone();
+    assert!(expected.set_one_way_cuts(vec![(NodeId(6), NodeId(1))]));
+    session.update(ClusterMsg::CutBoth(2, 4));
+    session.update(ClusterMsg::Cut { from: 6, to: 1 });
+    session.arrange(0.0, &|| Movement::Jump);
+    assert_eq!(session.player.stage.geometry, expected);
 }
 
 #[test]

@@ -8,7 +8,7 @@ use crate::graphics::plane::{Point, Rectangle};
 use crate::graphics::term_colour::hue_of;
 use crate::session::PageSession;
 use crate::stage_layout::geometry::{Geometry, RouteEnd};
-use crate::stage_layout::messages_in_flight::ends;
+use crate::stage_layout::messages_in_flight::{ends, position};
 use crate::text::labels::plain_words;
 use crate::text::message_name;
 
@@ -43,6 +43,7 @@ pub fn message_view(session: &PageSession, id: u64) -> Option<MessageView> {
     let delay_ms = session.view_options.delay_ms;
     let flight = world.flight(id)?;
     let (from, to) = ends(world, geometry, &flight.from, &flight.to)?;
+    let (at, _) = position(world, geometry, flight, (from, to), &geometry.lane(from, to));
     Some(MessageView {
         id,
         title: message_name(&flight.payload),
@@ -50,7 +51,7 @@ pub fn message_view(session: &PageSession, id: u64) -> Option<MessageView> {
         hue: hue_of(&flight.payload),
         from: names.shown(&flight.from),
         to: names.shown(&flight.to),
-        at: geometry.on_lane((from, to), &geometry.lane(from, to), flight.progress(world.now())),
+        at,
         ends: [from, to].map(|end| area_of(geometry, end)),
         items: message_items(world, flight, delay_ms),
         delay_ms,

@@ -108,15 +108,18 @@ impl FadingMessages {
     }
 
     /// Adds the positions of these messages to `placed`. One that has arrived moves along its lane. A lost one stays
-    /// where it was last seen, or else halfway.
+    /// where it was last seen, or else at the dead end of its lane.
     pub(super) fn place(&self, world: &World, geometry: &Geometry, placed: &mut Vec<PlacedFlight>) {
         for message in &self.shown {
             let Some((from, to)) = ends(world, geometry, &message.from, &message.to) else { continue };
             let left_ms = message.until_ms.map_or(ARRIVAL_MS, |until_ms| until_ms - self.now_ms);
-            let part = if message.arrives { 1.0 - left_ms / ARRIVAL_MS } else { 0.5 };
             let motion = if message.arrives { Motion::Flying } else { Motion::Lost };
             let lane = geometry.lane(from, to);
-            let at = message.last_position.unwrap_or_else(|| geometry.on_lane((from, to), &lane, part));
+            let at = match message.last_position {
+                Some(at) => at,
+                None if message.arrives => geometry.on_lane((from, to), &lane, 1.0 - left_ms / ARRIVAL_MS),
+                None => geometry.dead_end((from, to), &lane),
+            };
             placed.push(PlacedFlight {
                 id: message.id,
                 at,

@@ -107,7 +107,7 @@ impl StageLayout {
             }
         }
         let Some(glide) = self.glide.take() else {
-            return self.geometry.seat_clients(world, self.visitor_seat);
+            return self.place_marks(world);
         };
         self.continue_glide(glide, wall_ms);
         true
@@ -170,7 +170,17 @@ impl StageLayout {
 
     pub(super) fn measure(&mut self, world: &World) {
         self.lay_out(world.machines().len() as u32, self.wanted(world));
-        self.geometry.seat_clients(world, self.visitor_seat);
+        self.place_marks(world);
+    }
+
+    /// Places the clients and the crosses. Returns whether any of them has moved.
+    fn place_marks(&mut self, world: &World) -> bool {
+        let network = world.network();
+        let one_way_cuts = network.links().filter(|(from, to, link)| link.cut && !network.is_cut(*to, *from));
+        let crosses_moved =
+            self.geometry.set_one_way_cuts(one_way_cuts.map(|(from, to, _)| (from, to)).collect());
+        let clients_moved = self.geometry.seat_clients(world, self.visitor_seat);
+        crosses_moved || clients_moved
     }
 
     fn lay_out(&mut self, nodes: u32, arrangement: Arrangement) {

@@ -7,11 +7,8 @@ use crate::graphics::plane::{LineSegment, Point, Rectangle};
 pub(crate) const HALFWAY: f64 = 0.5;
 /// A node covers at most this part of the line to another, so that a lane is left even if they touch.
 const COVERED_PART_MAX: f64 = 0.45;
-/// The parts of a lane that are tried for a cut, the best first.
-const CUT_PLACES: [f64; 5] = [HALFWAY, 0.6, 0.4, 0.7, 0.3];
-/// How far a cut stays from a badge, and from a power button.
-const CUT_BADGE_GAP: f64 = 1.0;
-const CUT_BUTTON_GAP: f64 = 6.0;
+/// How far style/stage/lanes.css moves each direction to its right if only one is cut, in CSS pixels.
+pub(crate) const ARROW_OFFSET: f64 = 6.0;
 /// How far the way of a client stays from the nodes that it passes.
 const WAY_NODE_GAP: f64 = 2.0;
 
@@ -28,37 +25,20 @@ impl Geometry {
         LineSegment { from: start.towards(end, covered), to: end.towards(start, covered) }
     }
 
-    /// Returns where a cut ends this lane: at the first border of a partition, or else halfway, but at no badge or
-    /// button.
-    pub fn cut(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment) -> Point {
-        let (RouteEnd::Node(one), RouteEnd::Node(other)) = ends else {
-            return self.on_lane(ends, lane, HALFWAY);
-        };
-        if self.are_apart(one, other)
-            && let Some(part) = self.borders.iter().filter_map(|piece| lane.crossing(piece)).reduce(f64::min)
-        {
-            return lane.at(part);
+    /// Returns where a broken lane loses its messages: at its cross, or at a border that comes before it.
+    pub fn dead_end(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment) -> Point {
+        let to_cross = LineSegment { from: lane.from, to: self.cut(ends, lane) };
+        if !matches!(ends, (RouteEnd::Node(one), RouteEnd::Node(other)) if self.are_apart(one, other)) {
+            return to_cross.to;
         }
-        for part in CUT_PLACES {
-            let at = lane.at(part);
-            if self.leaves_room_for_cut(one, at) && self.leaves_room_for_cut(other, at) {
-                return at;
-            }
-        }
-        lane.at(HALFWAY)
+        to_cross.at(self.borders.iter().filter_map(|piece| to_cross.crossing(piece)).fold(1.0, f64::min))
     }
 
-    /// Returns the position of a message at this part of its flight. A cut link loses it at half-time, so the first
-    /// half ends at the [cut](Geometry::cut).
+    /// Returns the position of a message at this part of its way.
     pub fn on_lane(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment, part: f64) -> Point {
-        if !matches!(ends, (RouteEnd::Node(_), RouteEnd::Node(_))) {
-            return along(&self.client_way(ends.0, ends.1), part);
-        }
-        let cut = self.cut(ends, lane);
-        if part <= HALFWAY {
-            lane.from.towards(cut, 2.0 * part)
-        } else {
-            cut.towards(lane.to, 2.0 * part - 1.0)
+        match ends {
+            (RouteEnd::Node(_), RouteEnd::Node(_)) => lane.at(part),
+            (from, to) => along(&self.client_way(from, to), part),
         }
     }
 
@@ -74,11 +54,6 @@ impl Geometry {
             }
             _ => Vec::new(),
         }
-    }
-
-    fn leaves_room_for_cut(&self, node: u32, at: Point) -> bool {
-        self.distance_from_badge(node, at) > CUT_BADGE_GAP
-            && self.power_button(node).distance(at) > CUT_BUTTON_GAP
     }
 
     /// Returns a short way from a client to the node on this seat that avoids the other nodes, or else the straight

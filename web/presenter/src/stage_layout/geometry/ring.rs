@@ -27,8 +27,12 @@ const NODES_APART: f64 = 2.55 * NODE_RADIUS;
 /// A ring that is too wide loses this share of its width at a time, at most this often.
 const NARROWING_STEP: f64 = 0.025;
 const NARROWING_STEPS_MAX: u32 = 12;
-/// The distance of a crown or a badge from the edge of the stage.
+/// The distance of a badge from the edge of the stage, in pixels.
 const EDGE_GAP: f64 = 2.0;
+/// The distance of a crown from that edge, in units of the drawing.
+const CROWN_GAP: f64 = 1.0;
+/// The radius of the widest halo around a node, in the same units.
+const HALO_REACH: f64 = 65.0;
 /// The least distance of a seat from the top and the sides of the stage.
 const MARGIN_MIN: f64 = 39.0;
 /// The least height and half-width that the seats are taken to span, in radii. One or two nodes have no height at all.
@@ -94,9 +98,10 @@ impl Geometry {
     /// Returns the seats on an ellipse that fills the stage, narrowed to this share of its width.
     fn ring(&self, share: f64) -> Vec<Point> {
         let Geometry { width, nodes, .. } = *self;
-        let margin = (CROWN_REACH * self.scale + EDGE_GAP).max(MARGIN_MIN);
+        let margin = ((CROWN_REACH + CROWN_GAP) * self.scale).max(MARGIN_MIN);
         // A badge reaches further down than a crown reaches up. Without that difference, both margins are the same.
-        let bottom_margin = BADGE_TOP * self.scale + BADGE_HEIGHT * self.text_scale() + EDGE_GAP;
+        let badge_margin = BADGE_TOP * self.scale + BADGE_HEIGHT * self.text_scale() + EDGE_GAP;
+        let bottom_margin = badge_margin.max(HALO_REACH * self.scale);
         let height = self.height + margin - bottom_margin;
 
         let flatness = ((width / height - 1.0) / (FLAT_STAGE_RATIO - 1.0)).clamp(0.0, 1.0);

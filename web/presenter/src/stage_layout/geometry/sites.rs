@@ -4,6 +4,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_course::sites::Site;
 
 use super::Geometry;
+use super::borders::Row;
 use super::corners::{LEFT, RIGHT};
 use crate::graphics::plane::{Point, Rectangle};
 
@@ -29,24 +30,18 @@ pub struct SiteArea {
     /// The place of its name, and the one to which the name moves if a third client stands there.
     pub name_places: Vec<Rectangle>,
     /// The place of the arrow on its border with each later site, by the position of that site.
-    distance_places: Vec<(usize, Rectangle)>,
+    pub(super) distance_places: Vec<(usize, Rectangle)>,
 }
 
 impl Geometry {
     /// Divides the stage among these sites.
     pub fn draw_sites(&mut self, sites: &[Site]) {
-        let site_of = |id: &NodeId| sites.iter().position(|site| site.servers.contains(id));
-        let mut seating = self.arrangement.seating(self.nodes);
-        // Begin where the site changes, so that no row of neighbours wraps around the end of the list.
-        if let Some(seat) = seating.windows(2).position(|pair| site_of(&pair[0]) != site_of(&pair[1])) {
-            seating.rotate_left(seat + 1);
-        }
-        let rows: Vec<_> =
-            seating.chunk_by(|a, b| site_of(a) == site_of(b)).map(<[NodeId]>::to_vec).collect();
+        let groups: Vec<Vec<NodeId>> = sites.iter().map(|site| site.servers.clone()).collect();
+        let rows = self.rows(&groups);
         self.sites.clear();
-        for row in &rows {
-            let Some(site) = site_of(&row[0]) else { continue };
-            let Some(outline) = self.outline(&seating, row, &rows) else { continue };
+        for row in 0..rows.len() {
+            let Some(site) = rows[row].group else { continue };
+            let Some(outline) = self.outline(&rows, row) else { continue };
             let name_places = self.name_places(row, &rows);
             self.sites.push(SiteArea { site, outline, name_places, distance_places: Vec::new() });
         }
@@ -54,10 +49,14 @@ impl Geometry {
         // comes first keeps its place.
         for area in 0..self.sites.len() {
             for other in self.sites[area].site + 1..sites.len() {
-                if let Some(place) = self.free_place_on_border(&self.sites[area], other, sites) {
+                if let Some(place) = self.free_place_on_border(&self.sites[area], other, &rows) {
                     self.sites[area].distance_places.push((other, place));
                 }
             }
+        }
+        // An arrow would hide a cross.
+        if !self.sites.is_empty() {
+            self.place_crosses();
         }
     }
 
@@ -70,17 +69,15 @@ impl Geometry {
 
     /// Returns a free place for an arrow with one tip in this area's site, and one in the `other` site. Of all such
     /// places along the border, it takes the middle one.
-    fn free_place_on_border(&self, area: &SiteArea, other: usize, sites: &[Site]) -> Option<Rectangle> {
+    fn free_place_on_border(&self, area: &SiteArea, other: usize, rows: &[Row]) -> Option<Rectangle> {
         let width = DISTANCE_SIZE.0 * self.site_scale();
         let height = DISTANCE_SIZE.1 * self.site_scale();
-        let groups: Vec<Vec<NodeId>> = sites.iter().map(|site| site.servers.clone()).collect();
         let mut free = Vec::new();
         for &centre in &area.outline {
             let place = Rectangle { centre, width, height };
             let tips = [place.left(), place.right()].map(|x| Point { x, ..centre });
-            let points_at_both = [area.site, other]
-                .iter()
-                .all(|site| tips.iter().any(|tip| self.belongs_to(&groups[*site], &groups, *tip)));
+            let sites_at_tips = tips.map(|tip| rows[self.nearest_row(rows, tip)].group);
+            let points_at_both = [area.site, other].iter().all(|site| sites_at_tips.contains(&Some(*site)));
             if points_at_both && self.is_free_for_distance(&place) {
                 free.push(place);
             }
@@ -111,7 +108,7 @@ impl Geometry {
 
     /// Returns the free place in the area of a row that is nearest to a corner, and a second one if a client may
     /// cover it.
-    fn name_places(&self, row: &[NodeId], rows: &[Vec<NodeId>]) -> Vec<Rectangle> {
+    fn name_places(&self, row: usize, rows: &[Row]) -> Vec<Rectangle> {
         let margin = if self.is_narrow() { NARROW_NAME_MARGIN } else { NAME_MARGIN };
         let places = self.name_grid(margin).into_iter();
         let mut free = places.filter(|place| self.is_free_for_name(&place.grown(margin / 2.0), row, rows));
@@ -146,12 +143,12 @@ impl Geometry {
     }
 
     /// Whether an area lies within a row's area, and touches no client in an upper corner, no node and no border.
-    fn is_free_for_name(&self, area: &Rectangle, row: &[NodeId], rows: &[Vec<NodeId>]) -> bool {
+    fn is_free_for_name(&self, area: &Rectangle, row: usize, rows: &[Row]) -> bool {
         let clients = [LEFT, RIGHT].map(|side| self.corner(Some(side), self.corner_width));
         let corners =
             [area.left(), area.right()].map(|x| [area.top(), area.bottom()].map(|y| Point { x, y }));
         !clients.iter().any(|client| client.overlaps(area))
-            && corners.as_flattened().iter().all(|at| self.belongs_to(row, rows, *at))
+            && corners.as_flattened().iter().all(|at| self.nearest_row(rows, *at) == row)
             && !(0..self.nodes).any(|node| self.touches(node, area))
             && !self.borders.iter().any(|piece| area.is_crossed_by(piece))
     }
