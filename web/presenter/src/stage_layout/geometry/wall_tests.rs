@@ -13,8 +13,9 @@ use crate::stage_layout::arrangement::Arrangement;
 
 const PHONE: (f64, f64) = (360.0, 228.0);
 const LAPTOP: (f64, f64) = (820.0, 438.0);
+const LAPTOP_LABORATORY: (f64, f64) = (533.0, 429.0);
 const PROJECTOR: (f64, f64) = (1152.0, 728.0);
-const STAGES: [(f64, f64); 3] = [PHONE, LAPTOP, PROJECTOR];
+const STAGES: [(f64, f64); 4] = [PHONE, LAPTOP, LAPTOP_LABORATORY, PROJECTOR];
 /// How far each arrow of a link that is cut one way is drawn beside the link.
 const ARROW_SHIFT: f64 = 6.0;
 /// How far the strokes of a cross reach along each axis.
