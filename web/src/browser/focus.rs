@@ -35,6 +35,11 @@ pub fn focus(selector: &str) {
     move_focus(selector, selector == STAGE);
 }
 
+/// Moves the focus to this element, and does not scroll.
+pub fn focus_in_place(element: &HtmlElement) {
+    give_focus(element, false);
+}
+
 /// Like [`focus`], but first waits until the page shows the effects of all `Msg`s sent so far.
 pub fn focus_once_drawn(selector: &'static str) {
     once_drawn(Box::new(move || focus(selector)));

@@ -37,8 +37,8 @@ pub use self::clipboard::copy;
 pub use self::files::{download, on_file};
 pub use self::first_sight::FirstSight;
 pub use self::focus::{
-    catch_focus, focus, focus_beside, focus_first_once_drawn, focus_once_drawn, focus_without_scrolling,
-    follow_focus, may_take_focus,
+    catch_focus, focus, focus_beside, focus_first_once_drawn, focus_in_place, focus_once_drawn,
+    focus_without_scrolling, follow_focus, may_take_focus,
 };
 pub use self::forms::submit_forms;
 pub use self::image_export::{PictureFormat, save_picture};
@@ -72,8 +72,8 @@ fn find(selector: &str) -> Option<HtmlElement> {
     document().query_selector(selector).ok().flatten().map(JsCast::unchecked_into)
 }
 
-/// Returns all elements inside this one that match the selector, in the manner of [`find`].
-fn find_all(within: &Element, selector: &str) -> Vec<HtmlElement> {
+/// Returns all elements inside this one that match the selector, in the manner of `find`.
+pub fn find_all(within: &Element, selector: &str) -> Vec<HtmlElement> {
     let Ok(found) = within.query_selector_all(selector) else { return Vec::new() };
     (0..found.length()).filter_map(|position| found.get(position)).map(JsCast::unchecked_into).collect()
 }

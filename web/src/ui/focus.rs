@@ -3,7 +3,7 @@
 use leptos::prelude::document;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
-use web_sys::{Element, Event, KeyboardEvent, MouseEvent, PointerEvent};
+use web_sys::{Element, Event, KeyboardEvent, MouseEvent};
 
 use crate::browser;
 
@@ -75,15 +75,6 @@ pub fn focus_by_digit(node: u32) {
 /// Moves the focus to a node.
 pub fn focus_node(node: u32) {
     browser::focus(&format!("[data-node=\"node-{node}\"]"));
-}
-
-/// Whether this event activates the element under the pointer. A mouse does so when its button goes down, because a
-/// moving element may be elsewhere when the button comes up. A finger does so when it is lifted, because until then it
-/// may be scrolling the page.
-pub fn is_press(event: &Event) -> bool {
-    let by_finger = event.dyn_ref().is_some_and(|event: &PointerEvent| event.pointer_type() == "touch");
-    // A click without a pointer, for example by a screen reader, counts as well.
-    if event.type_() == "pointerup" { by_finger } else { !by_finger }
 }
 
 pub fn target_of(event: &Event) -> Option<Element> {

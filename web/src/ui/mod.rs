@@ -26,14 +26,16 @@ pub use copy_field::CopyField;
 pub use english::{EnglishNote, InEnglish};
 pub use entry::{Entry, EntryKey, Terms, known_as, ram, update_attributes};
 pub use faq_button::FaqButton;
-pub use focus::{Press, focus_by_digit, focus_node, is_press, pressable, shows_focus, target_of};
+pub use focus::{Press, focus_by_digit, focus_node, pressable, shows_focus, target_of};
 pub use icon::{Glyph, Icon, tool_face};
 pub use link_sliders::LinkSliders;
 pub use list::For;
 pub use modal::{Modal, dialog_element, is_on_backdrop};
 pub use one_file::{LocalLinkWarning, SaveOneFile};
 pub use paths::Paths;
-pub use pointer::{handler_of, is_finger_in_frame, is_main_button, lets_host_scroll, position_in_handler};
+pub use pointer::{
+    handler_of, is_finger, is_finger_in_frame, is_main_button, lets_host_scroll, position_in_handler,
+};
 pub use scroll::{MoreBelow, scroll_into_view};
 pub use sentence::{around, explained, explained_with, is_long, named, node_name, sentence};
 pub use size::watch_size;

@@ -28,7 +28,11 @@ pub fn lets_host_scroll(event: &Event) -> bool {
     browser::is_in_frame() && !handler_of(event).matches(":focus-within").unwrap_or(false)
 }
 
+pub fn is_finger(press: &PointerEvent) -> bool {
+    press.pointer_type() == "touch"
+}
+
 /// Whether this press is a finger in a frame, which may only want to scroll the page around it (style/embed.css).
 pub fn is_finger_in_frame(press: &PointerEvent) -> bool {
-    press.pointer_type() == "touch" && browser::is_in_frame()
+    is_finger(press) && browser::is_in_frame()
 }

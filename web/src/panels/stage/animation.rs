@@ -59,7 +59,7 @@ pub struct Animation {
 /// Returns how the servers move when the layout gives them new places. They wait while the mouse points at something
 /// that would move away under it.
 pub fn movement() -> Movement {
-    let pointed_at = ".ring :is(.node, .link-line, .power, .message, .popover):hover";
+    let pointed_at = ".ring :is(.lit, .popover:hover)";
     // After a touch, an element stays hovered although no finger is there.
     if media_matches("(hover: hover)") && matches!(document().query_selector(pointed_at), Ok(Some(_))) {
         Movement::Hold

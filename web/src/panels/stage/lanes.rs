@@ -15,7 +15,7 @@ use crate::browser;
 use crate::state::{use_dispatcher, use_inspect, use_shared};
 use crate::ui::{For, Press, node_name, pressable, shows_focus};
 
-/// The width of the area beside the line in which a click hits a lane, in CSS pixels.
+/// The width of the area beside the line in which a program finds a lane to click, in CSS pixels.
 const HIT_WIDTH: f64 = 12.0;
 /// On a small stage, the lines get no thinner than at this scale.
 const SCALE_MIN: f64 = 0.8;
@@ -78,7 +78,7 @@ pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
         let here = lanes.iter().position(|lane| *lane == focused.get_untracked()).unwrap_or(0);
         let there = (here as isize + step).rem_euclid(lanes.len().max(1) as isize) as usize;
         if let Some((from, to)) = lanes.get(there) {
-            browser::focus(&format!("[data-link=\"{}\"]", name(*from, *to)));
+            browser::focus(&selector(*from, *to));
         }
     };
     view! {
@@ -171,6 +171,9 @@ fn Lane(
             state = state()
         )
     };
+    let tooltip = move || {
+        if cuts.get() == Cuts::None { t!("Click to cut this link") } else { t!("Click to heal this link") }
+    };
     let is_cause = move || shared.causes.read().links_used.contains(&(from, to)).then_some("true");
     let has_inspector = move || untrack(|| shared.shows(Part::Inspector));
     let toggle = move |press: Press| {
@@ -209,11 +212,11 @@ fn Lane(
             data-selected=move || is_selected().to_string()
             aria-pressed=move || is_cut().to_string()
             aria-label=label
+            aria-description=tooltip
             use:pressable=toggle
             on:focus=move |_| focused.set((from, to))
             on:contextmenu=show_settings
         >
-            {leptos::svg::title().child(move || if cuts.get() == Cuts::None { t!("Click to cut this link") } else { t!("Click to heal this link") })}
             <rect class="lane-hit" width=move || format!("{:.1}", length()) height=HIT_WIDTH rx="3"></rect>
             <path class="lane-line" d=line></path>
             <path class="lane-arrow" d=move || format!("M{:.1} 0{ARROW_HEAD}", length() - TIP_GAP)></path>
@@ -224,6 +227,11 @@ fn Lane(
 
 fn find(view: &LinksView, from: u32, to: u32) -> Option<LaneView> {
     view.lanes.iter().find(|lane| (lane.from, lane.to) == (from, to)).copied()
+}
+
+/// Returns the selector of a lane's element.
+pub(super) fn selector(from: u32, to: u32) -> String {
+    format!("[data-link=\"{}\"]", name(from, to))
 }
 
 /// Returns the name of the link for `data-link`.

@@ -8,7 +8,7 @@ use mini_raft_presenter::stage_layout::stroke::far_side;
 use web_sys::PointerEvent;
 
 use crate::state::{Dispatcher, use_dispatcher};
-use crate::ui::{is_main_button, position_in_handler, target_of};
+use crate::ui::{handler_of, is_finger, is_main_button, position_in_handler};
 
 /// The line that the user draws on an empty part of the stage. A mouse can always draw. A finger scrolls the page
 /// instead, except while `is_drawing` is true.
@@ -25,17 +25,12 @@ impl Lasso {
         Lasso { stage, is_drawing, drawn: RwSignal::default(), dispatcher: use_dispatcher() }
     }
 
-    /// Begins a line if the pointer goes down on the stage's background, which is the `<svg>` itself.
+    /// Begins a line at a press on the stage's background.
     pub(super) fn begin(self, event: &PointerEvent) {
-        let may_draw =
-            event.is_primary() && (event.pointer_type() != "touch" || self.is_drawing.get_untracked());
-        if may_draw
-            && is_main_button(event)
-            && let Some(target) = target_of(event)
-            && target.tag_name() == "svg"
-        {
+        let may_draw = event.is_primary() && (!is_finger(event) || self.is_drawing.get_untracked());
+        if may_draw && is_main_button(event) {
             // This fails if the pointer is already gone, and then nothing is drawn.
-            let _ = target.set_pointer_capture(event.pointer_id());
+            let _ = handler_of(event).set_pointer_capture(event.pointer_id());
             self.drawn.set(vec![position_in_handler(event)]);
         }
     }

@@ -7,35 +7,25 @@ use mini_raft_presenter::graphics::plane::Point;
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::stage::shapes::draw;
 use mini_raft_presenter::stage_layout::messages_in_flight::{MessageShape, MessageStyle, Motion};
-use web_sys::{Element, Event};
+use web_sys::{Element, MouseEvent};
 
 use super::canvas::Sprite;
 use crate::state::{use_dispatcher, use_shared};
-use crate::ui::{is_press, target_of};
+use crate::ui::target_of;
 
 /// The id of the group that holds the messages.
 pub(super) const LAYER: &str = "messages";
 /// The namespace of SVG.
 const SVG: &str = "http://www.w3.org/2000/svg";
 
-/// The group that contains the messages. A press on a message selects it.
+/// The group that contains the messages. A click on a message selects it.
 #[component]
 pub(super) fn Messages() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let shared = use_shared();
-    // The message under a finger. It may have arrived by the time the finger is lifted.
-    let touched = StoredValue::new(None);
-    let press = move |event: &Event| {
-        let kind = event.type_();
-        // A mouse presses when its button goes down, but a finger only when it is lifted.
-        if !is_press(event) {
-            if kind == "pointerdown" {
-                touched.set_value(message_under(event));
-            }
-            return;
-        }
-        let id = if kind == "pointerup" { touched.get_value() } else { message_under(event) };
-        if let Some(id) = id {
+    // Only a script or a screen reader gets here. A pointer cannot wait for its click, because a message moves.
+    let select = move |click: MouseEvent| {
+        if let Some(id) = target_of(&click).as_ref().and_then(message_id) {
             dispatcher.select(Selection::Message(id));
         }
     };
@@ -45,16 +35,14 @@ pub(super) fn Messages() -> impl IntoView {
             id=LAYER
             translate="no"
             data-inert=move || (!shared.shows(Part::MessageActions)).then_some("true")
-            on:pointerdown=move |event| press(&event)
-            on:pointerup=move |event| press(&event)
-            on:click=move |event| press(&event)
+            on:click=select
         ></g>
     }
 }
 
-/// Returns the id of the message that is the target of this event.
-fn message_under(event: &Event) -> Option<u64> {
-    let message = target_of(event)?.closest("[data-message]").ok()??;
+/// Returns the id of the message in flight that this element shows or is a part of.
+pub(super) fn message_id(element: &Element) -> Option<u64> {
+    let message = element.closest(".message").ok()??;
     message.get_attribute("data-message")?.parse().ok()
 }
 
@@ -119,7 +107,6 @@ impl MessageElement {
         }
         self.motion = Motion::Flying;
         set_attribute(&self.element, "display", None);
-        self.set_text("title", &style.label);
         self.style = Some(style);
     }
 
@@ -129,23 +116,15 @@ impl MessageElement {
             return false;
         }
         self.element.set_inner_html(&draw(&shape));
-        if let MessageShape::Pill { words, .. } = &shape {
-            self.set_text("text", words);
-        }
-        if let Some(style) = &self.style {
-            // The tooltip has the name from the paper.
-            self.set_text("title", &style.label);
+        // Words may come from a user, so they are set as text, never as markup.
+        if let MessageShape::Pill { words, .. } = &shape
+            && let Ok(Some(text)) = self.element.query_selector("text")
+        {
+            text.set_text_content(Some(words));
         }
         self.shape = Some(shape);
         self.sprite = None;
         true
-    }
-
-    /// Words may come from a user, so they are set as text, never as markup.
-    fn set_text(&self, selector: &str, words: &str) {
-        if let Ok(Some(element)) = self.element.query_selector(selector) {
-            element.set_text_content(Some(words));
-        }
     }
 
     /// Moves the element to the position of the message.

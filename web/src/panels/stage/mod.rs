@@ -4,6 +4,7 @@ mod animation;
 mod canvas;
 mod cluster_actions;
 mod footer;
+mod hit_test;
 mod lanes;
 mod lasso;
 mod lease;
@@ -13,27 +14,27 @@ mod node_menu;
 mod nodes;
 mod note;
 mod pictures;
+mod pointer;
 mod power;
 mod sprite;
 mod still;
-mod tap;
 #[cfg(test)]
 mod tests;
 mod waiting;
 
+use leptos::html::Div;
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::cluster_view::nodes::StageView;
 use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection};
 use mini_raft_presenter::panels::stage::badge::badges;
-use mini_raft_presenter::panels::stage::drawing::drawing;
+use mini_raft_presenter::panels::stage::drawing::{Drawing, drawing};
 use mini_raft_presenter::panels::stage::labels::crosses_and_crowns;
-use mini_raft_presenter::panels::stage::scene::Scene;
-use mini_raft_presenter::panels::stage::view::{links_view, message_view};
+use mini_raft_presenter::panels::stage::view::{LinksView, links_view, message_view};
 use mini_raft_presenter::panels::stage::waiting::{WaitingLink, stacks, waiting_links};
 use mini_raft_presenter::session::PageSession;
 use mini_raft_presenter::t;
-use web_sys::Event;
+use web_sys::PointerEvent;
 
 pub use self::animation::{Animation, movement};
 use self::canvas::CANVAS;
@@ -47,14 +48,14 @@ use self::node_menu::NodeMenu;
 use self::nodes::Nodes;
 use self::pictures::Pictures;
 pub use self::pictures::SlideLogs;
+use self::pointer::Pointer;
 use self::power::PowerButtons;
 pub use self::still::StillStage;
-use self::tap::Tap;
 use self::waiting::{OpenMenu, Waiting, WaitingMenu};
 use crate::panels::lesson::SkipToLesson;
 use crate::panels::source::LostConnection;
 use crate::state::{Refresh, deduplicated, effect, use_dispatcher, use_run, use_shared};
-use crate::ui::{is_press, named, target_of, watch_size};
+use crate::ui::{is_finger, named, watch_size};
 
 /// The stage with its hints and menus.
 #[component]
@@ -85,19 +86,31 @@ pub fn Stage() -> impl IntoView {
             is_drawing.set(false);
         }
     });
-    let tap = Tap::new();
+    let links = deduplicated(move || links_view(&stage.read()));
+    let badges = Memo::new(move |_| {
+        badges(&scene.read(), &stage.read().nodes, &shared.what_if.read(), shared.parts.get())
+    });
+    let drawing = Memo::new(move |_| drawing(&scene.read(), &badges.read()));
+    let ring = NodeRef::<Div>::new();
+    let pointer = Pointer::new(ring, links, drawing);
     let resized = move |width, height| dispatcher.send(Msg::StageSize { width, height });
     view! {
         <div class="stage">
             <div
                 class="ring"
                 use:watch_size=resized
-                on:pointerdown:capture=move |event| tap.begin(&event)
-                on:pointerup:capture=move |event| drop(tap.intercept(&event))
-                on:click:capture=move |click| tap.end(&click)
+                node_ref=ring
+                on:pointerover=move |event| pointer.follow(&event)
+                on:pointermove=move |event| pointer.follow(&event)
+                on:pointerleave=move |_| pointer.leave()
+                on:pointerdown:capture=move |event| pointer.press(&event)
+                on:pointerup=move |event| pointer.follow(&event)
+                on:pointercancel=move |_| pointer.cancel()
+                on:click:capture=move |click| pointer.click(&click)
+                on:contextmenu:capture=move |event| pointer.open_menu(&event)
             >
                 <LostConnection/>
-                <Drawing stage scene focus_menu is_drawing waiting open/>
+                <StageSvg stage links drawing pointer focus_menu waiting open/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
                 <SkipToLesson/>
                 <PowerButtons stage/>
@@ -113,25 +126,22 @@ pub fn Stage() -> impl IntoView {
 /// The stage's SVG, from back to front. A press on its background clears the selection, and may begin the line of a
 /// partition.
 ///
-/// `is_drawing` says whether a finger draws that line. `waiting` has the messages that wait in a run by hand, and `open` the
-/// link whose menu of such messages is open.
+/// `waiting` has the messages that wait in a run by hand, and `open` the link whose menu of such messages is open.
 #[component]
-fn Drawing(
+fn StageSvg(
     stage: Signal<StageView>,
-    scene: Signal<Scene>,
+    links: Signal<LinksView>,
+    drawing: Memo<Drawing>,
+    pointer: Pointer,
     focus_menu: RwSignal<bool>,
-    is_drawing: RwSignal<bool>,
     waiting: Memo<Vec<WaitingLink>>,
     open: OpenMenu,
 ) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let shared = use_shared();
+    let scene = shared.scene;
+    let is_drawing = shared.is_drawing;
     let lasso = Lasso::new(stage, is_drawing);
-    let links = deduplicated(move || links_view(&stage.read()));
-    let badges = Memo::new(move |_| {
-        badges(&scene.read(), &stage.read().nodes, &shared.what_if.read(), shared.parts.get())
-    });
-    let drawing = Memo::new(move |_| drawing(&scene.read(), &badges.read()));
     effect(move || {
         // The animation keeps the labels of messages off the areas that have words already.
         shared.stage_words.set_value(drawing.read().taken.clone());
@@ -146,11 +156,27 @@ fn Drawing(
         taken.extend(&drawing.read().taken);
         stacks(&waiting.read(), &scene.read().geometry, &taken)
     });
-    let clear_selection = move |event: &Event| {
-        if is_press(event) && target_of(event).is_some_and(|target| target.tag_name() == "svg") {
-            dispatcher.select(Selection::Nothing);
-            open.set(None);
+    let clear_selection = move || {
+        dispatcher.select(Selection::Nothing);
+        open.set(None);
+    };
+    let on_down = move |event: PointerEvent| {
+        if !pointer.presses_background() {
+            return;
         }
+        // A finger may be about to scroll the page, so it presses only when it is lifted.
+        if !is_finger(&event) {
+            clear_selection();
+        }
+        if untrack(|| shared.shows(Part::Cuts)) {
+            lasso.begin(&event);
+        }
+    };
+    let on_up = move |event: PointerEvent| {
+        if is_finger(&event) && pointer.presses_background() {
+            clear_selection();
+        }
+        lasso.end();
     };
     let view_box = move || {
         let geometry = &links.read().geometry;
@@ -165,17 +191,9 @@ fn Drawing(
             viewBox=view_box
             data-introduces-clients=move || shared.highlights(Part::Clients).then_some("")
             data-draws=move || is_drawing.get().to_string()
-            on:pointerdown=move |event| {
-                clear_selection(&event);
-                if untrack(|| shared.shows(Part::Cuts)) {
-                    lasso.begin(&event);
-                }
-            }
+            on:pointerdown=on_down
             on:pointermove=move |event| lasso.extend(&event)
-            on:pointerup=move |event| {
-                clear_selection(&event);
-                lasso.end();
-            }
+            on:pointerup=on_up
             on:pointercancel=move |_| lasso.cancel()
         >
             <defs>

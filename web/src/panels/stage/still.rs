@@ -25,7 +25,7 @@ pub fn StillStage(
     logs: SlideLogs,
 ) -> impl IntoView {
     let badges = badges(&scene, &stage.nodes, &WhatIfView::default(), Parts::of(&[]));
-    let Drawing { background, badges, taken } = drawing(&scene, &badges);
+    let Drawing { background, badges, taken, .. } = drawing(&scene, &badges);
     let stacks = stacks(&waiting, &stage.geometry, &taken);
     let footnotes = footnotes(&stacks).into_iter().map(|line| view! { <li>{line}</li> }).collect_view();
     let links = Signal::stored(links_view(&stage));

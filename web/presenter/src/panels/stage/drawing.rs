@@ -41,6 +41,8 @@ pub struct Drawing {
     pub badges: Vec<Picture>,
     /// The areas with words, which messages must not cover.
     pub taken: Vec<Rectangle>,
+    /// Those of these areas that lie over the links, and hide them.
+    pub covers: Vec<Rectangle>,
 }
 
 /// Returns the pictures of a scene whose servers have these badges.
@@ -66,6 +68,8 @@ pub fn drawing(scene: &Scene, badges: &[Badge]) -> Drawing {
         badges.push(distance.draw(geometry));
         taken.extend(distance.place);
     }
+    // The words that follow are in the background, or in a corner that no link reaches.
+    let covers = taken.clone();
     let client_areas = client_areas(scene);
     for area in &geometry.sites {
         let free_place =
@@ -92,7 +96,7 @@ pub fn drawing(scene: &Scene, badges: &[Badge]) -> Drawing {
     draw_clients(scene, &mut background);
     taken.extend(client_areas);
     badges.extend(band_labels(geometry, &scene.bands, &mut taken));
-    Drawing { background, badges, taken }
+    Drawing { background, badges, taken, covers }
 }
 
 /// Returns an invisible picture with a server's report and counts, for screen readers.

@@ -22,6 +22,7 @@ pub mod servers;
 pub mod shapes;
 pub mod slide;
 mod tally;
+pub mod targets;
 #[cfg(test)]
 mod tests;
 pub mod timers;

@@ -69,7 +69,7 @@ pub fn draw(shape: &MessageShape) -> String {
     let hit_reach = (reach + HIT_MARGIN).max(HIT_RADIUS);
     let hit = capsule("hit", hit_reach, HIT_RADIUS);
     let hold = capsule("hold", hit_reach, HIT_RADIUS);
-    format!(r#"<title></title>{hit}{hold}<g class="figure">{body}</g>{LOSS}"#)
+    format!(r#"{hit}{hold}<g class="figure">{body}</g>{LOSS}"#)
 }
 
 /// Returns the width of a pill with these words.
