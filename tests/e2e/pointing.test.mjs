@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_COMMIT, NODES, becomes, cutIs, frame, pointOnLane } from "./page-actions.mjs";
+import { NODES, becomes, cutIs, frame, pointOnLane } from "./page-actions.mjs";
 import { pageTest } from "./harness.mjs";
 
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
@@ -159,7 +159,7 @@ pageTest("A press that is dragged far from its link cuts nothing, and the toolti
   await page.getByTitle("Click to heal this link").waitFor();
 });
 
-pageTest("The leader's badge hides the link under it", { ...LAPTOP, fragment: `${AFTER_COMMIT.fragment}&view=play`, hasTouch: true }, async ({ page }) => {
+pageTest("The leader's badge hides the link under it", { ...LAPTOP, fragment: "#s=fault_pause_resume&t=300000&view=play", hasTouch: true }, async ({ page }) => {
   const badge = await page.locator('[data-picture="count"]').boundingBox();
   const { middle, along } = await lineOf(page, ["node-1", "node-2"]);
   const hidden = moved(middle, along, (badge.y + badge.height - 3 - middle.y) / along.y);

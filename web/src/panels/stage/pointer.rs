@@ -224,17 +224,20 @@ fn tooltip(target: &Element) -> Option<String> {
     target.get_attribute("aria-description").or_else(|| target.get_attribute("aria-label"))
 }
 
-/// If an event is on its way to another target, stops it and sends a copy to this one.
+/// Makes sure that an event reaches this target and no other. The target also gets the focus, because the browser has
+/// focused its own choice, which the Enter key would press next.
 fn redirect(event: &MouseEvent, target: Option<Element>) {
-    if target_of(event).and_then(|hit| closest(&hit, TARGETS)) == target {
-        return;
+    let is_misdirected = target_of(event).and_then(|hit| closest(&hit, TARGETS)) != target;
+    if is_misdirected {
+        event.stop_propagation();
     }
-    event.stop_propagation();
-    // The browser has focused its own choice, which the Enter key would press next.
     let Some(target) = target else {
         browser::focus(".stage-svg");
         return;
     };
+    if !is_misdirected {
+        return;
+    }
     event.prevent_default();
     browser::focus_in_place(target.unchecked_ref());
     if let Some(copy) = copy_of(event) {
