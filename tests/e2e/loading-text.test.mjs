@@ -8,9 +8,11 @@ import { accessibilityFindings, pageTest } from "./harness.mjs";
 import { DIST } from "./static-server.mjs";
 
 const FIRST = { open: false, firstVisit: true, serviceWorkers: "block" };
-const WHAT_RAFT_IS = /^Many services keep copies of their data/;
-const MOVING = /five servers that elect their first leader/;
-const STILL = /each circle is a server/;
+const WHAT_RAFT_IS = /^Servers can fail, so Raft keeps the same data/;
+const MOVING = /five servers are electing their first leader/;
+const STILL = /Each circle is a server/;
+/** A slow line leaves about ten seconds to read. */
+const WORDS_MAX = 35;
 
 const readJson = async (path) => JSON.parse(await readFile(path, "utf8"));
 const LESSON = await readJson(new URL("../../lessons/03_two_leaders.json", import.meta.url));
@@ -59,6 +61,7 @@ pageTest("The plain address says what Raft is and what the picture shows, and li
   assert.match(raft, WHAT_RAFT_IS);
   assert.match(picture, MOVING);
   assert.equal(rest.length, 1);
+  assert.ok([raft, picture, ...rest].join(" ").split(" ").length <= WORDS_MAX);
   assert.deepEqual(await accessibilityFindings(page), []);
 
   const tab = await followLink(given);

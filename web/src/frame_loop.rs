@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
+use mini_raft_presenter::panels::caption::narrator::Narrator;
 use mini_raft_presenter::panels::speech::Speaker;
 use mini_raft_presenter::session::{Download, PageSession, WorkerTask};
 use wasm_bindgen::JsCast;
@@ -46,6 +47,7 @@ pub fn start(
         worker: None,
         news,
         animation: Animation::avoiding(use_shared().stage_words),
+        narrator: use_shared().narrator,
         is_timeline_dragged: use_shared().is_timeline_dragged,
         last_frame_ms: None,
         run_id: 0,
@@ -152,6 +154,7 @@ struct FrameLoop {
     worker: Option<WebWorker>,
     news: RwSignal<String>,
     animation: Animation,
+    narrator: StoredValue<Narrator, LocalStorage>,
     is_timeline_dragged: RwSignal<bool>,
     last_frame_ms: Option<f64>,
     run_id: u64,
@@ -193,7 +196,8 @@ impl FrameLoop {
         session.read_recording(out_of_time);
         // Only the time waits for the reader. The run counts as playing meanwhile, so the first sight overrides no pause.
         if self.first_sight.check() {
-            session.advance(elapsed_ms, out_of_time);
+            let playable_ms = self.narrator.write_value().playable_ms(session, elapsed_ms, started_ms);
+            session.advance(playable_ms, out_of_time);
         }
         self.navigation.follow_session(session);
         // Old notices and faded messages disappear, and the servers move towards their places on the stage.

@@ -9,6 +9,7 @@ use mini_raft_presenter::history::causes::{CausesView, causes_view};
 use mini_raft_presenter::i18n::translate;
 use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::by_hand::view::{ByHandView, by_hand_view};
+use mini_raft_presenter::panels::caption::narrator::Narrator;
 use mini_raft_presenter::panels::logs::subject::{are_disks_the_subject, are_logs_the_subject};
 use mini_raft_presenter::panels::stage::scene::{Scene, hides_data, scene, tick};
 use mini_raft_presenter::panels::state_machines::keys::has_table;
@@ -33,6 +34,8 @@ pub struct SharedViews {
     pub is_timeline_dragged: RwSignal<bool>,
     /// The areas of the stage that have words, for the animation.
     pub stage_words: StoredValue<Vec<Rectangle>>,
+    /// The memory of the caption. The frame loop asks it how fast the run may play.
+    pub narrator: StoredValue<Narrator, LocalStorage>,
     pub names: Memo<Names>,
     /// The moves of a run by hand.
     pub by_hand: Memo<ByHandView>,
@@ -117,6 +120,7 @@ impl SharedViews {
             scenario: run.view_of(steps_key, scenario_view),
             stage: run.steady_view(PageSession::stage),
             stage_words: StoredValue::default(),
+            narrator: StoredValue::new_local(Narrator::default()),
             names: run.steady_view(PageSession::names),
             by_hand: run.steady_view(by_hand_view),
             causes: deduplicated(move || causes.get()),

@@ -137,8 +137,9 @@ impl<'a> Screen<'a> {
         if subject == Some(Subject::Elected) {
             self.agree("winner in the inspector", in_lesson.contains(&named), &in_lesson);
             if matches!(self.statement, Statement::News(News::Won { node: winner, .. }) if winner == node) {
-                let caption = self.caption.replace("with the first ", "with ");
-                let holds = caption.contains(&format!("with {} vote", yes.len()));
+                let is_majority = 2 * yes.len() > count.answers.len();
+                let holds = (is_majority && self.caption.ends_with("with a majority."))
+                    || self.caption.contains(&format!("with {} vote", yes.len()));
                 self.agree("winner in the caption", holds, &yes);
             }
         } else if subject == Some(Subject::Votes) {
@@ -159,10 +160,6 @@ impl<'a> Screen<'a> {
                     let sentence = vote::missing(&Missing::from([(why, no.clone())])).concat();
                     self.agree("reason in the inspector", answer.contains(&sentence), &answer);
                 }
-            }
-            if matches!(self.statement, Statement::State(State::Candidate { node: it, .. }) if it == node) {
-                let holds = self.caption.contains(&format!("it needs {needed} of"));
-                self.agree("votes in the caption", holds, &count);
             }
             for (voter, why) in no.iter().filter_map(|voter| Some((voter, reason?))) {
                 let Some(note) = self.logs.notes.get(voter.0 as usize).cloned() else { continue };
@@ -188,16 +185,6 @@ impl<'a> Screen<'a> {
             let voters = text::plural(count.answers.len() as u64, "voter", "voters");
             let counted = format!("on {} of {voters} ({})", yes.len(), text::names(&yes));
             self.agree("copies in the inspector", answer.contains(&counted), &answer);
-        }
-        let is_told =
-            matches!(self.statement, Statement::State(State::Copying { leader, .. }) if leader == node);
-        if is_told && count.of == Voters::All && count.answers.len() > 1 {
-            let holds = self.caption.ends_with(&format!(
-                ": {} of {} must have it.",
-                count.needed,
-                count.answers.len()
-            ));
-            self.agree("copies in the caption", holds, &count);
         }
     }
 
@@ -446,9 +433,9 @@ fn all_parts_agree_in_random_runs() {
     }
     assert_compared(
         &compared,
-        "winner in the inspector, winner in the caption, winner read aloud, votes in the inspector, votes in the caption, \
+        "winner in the inspector, winner in the caption, winner read aloud, votes in the inspector, \
          refusals in the inspector, reason in the inspector, reason in the logs, copies in the inspector, \
-         copies in the caption, old leader, snapshot, entry read aloud, entry in the handout, entry in the inspector, \
+         old leader, snapshot, entry read aloud, entry in the handout, entry in the inspector, \
          entry of a crashed server, entries in the picture, side that decides, side that cannot decide, \
          news read aloud, old members, health in the caption, health in the inspector, state of the request, \
          server of the request",

@@ -70,10 +70,9 @@ fn candidacy(analysis: Analysis, candidate: &Server) -> State {
     if !awaits_answer(analysis.world, candidate) && !has_votes_left(analysis.world, candidate) {
         return State::TooFewVotes { node, term: candidate.current_term() };
     }
-    let votes = analysis.votes(candidate);
     State::Candidate {
         node,
-        quorum: (!votes.is_joint).then_some(votes.quorum),
+        is_joint: candidate.configuration().is_joint(),
         has_timed_out: analysis.has_timed_out(node),
     }
 }

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use mini_raft_core::kv::{KvCommand, Op};
-use mini_raft_core::raft::{Entry, Node, NodeId, RoleName, Rule, Switchable, Term};
+use mini_raft_core::raft::{Entry, Node, NodeId, RoleName, Switchable, Term};
 use mini_raft_core::sim::{EventKind, Machine, Status, World};
 use mini_raft_sim::servers::{has_broken_link, has_lost_disk, reaches, reaches_majority, voting_node, works};
 
@@ -15,7 +15,7 @@ use super::reads::{ReadAnswer, answer_in_flight, is_reading_at};
 use super::request_wait::{Wait, request_wait};
 use super::requests::SCRIPTED_CLIENT;
 use super::sides::joint_configuration;
-use super::tally::{Quorum, last_old_entry, majority_of};
+use super::tally::{last_old_entry, majority_of};
 use super::{Analysis, is_untracked, servers};
 use crate::msg::is_you;
 
@@ -32,8 +32,8 @@ pub enum State {
     Disconnected,
     /// No leader reaches a majority, and votes take longer than the timers.
     TooSlow(SlowNetwork),
-    /// One candidate asks for votes, and can still win. In a joint configuration, there is no single `quorum`.
-    Candidate { node: NodeId, quorum: Option<Quorum>, has_timed_out: bool },
+    /// One candidate asks for votes, and can still win. If its configuration `is_joint`, it needs two majorities.
+    Candidate { node: NodeId, is_joint: bool, has_timed_out: bool },
     /// A pre-candidate asks whether it could win.
     PreCandidate { node: NodeId },
     /// A pre-candidate cannot win after the refusals that it has got. `has_leader` if they all name a leader.
@@ -46,9 +46,10 @@ pub enum State {
     SplitVote { nodes: Vec<NodeId>, term: Term },
     /// So many servers have refused a candidate that the others are not a majority.
     Refused { node: NodeId },
-    /// This is the oldest command of the leader's own term that it has not committed. Play's scripted client or
-    /// the user may have sent it. It `is_repeat` if an earlier entry has the same request.
-    Copying { leader: NodeId, op: Op, quorum: Quorum, is_scripted: bool, is_own: bool, is_repeat: bool },
+    /// The leader has not committed this command of its own term. Play's scripted client or
+    /// the user may have sent it. It `is_repeat` if an earlier entry has the same request. The only voter
+    /// `is_alone`.
+    Copying { leader: NodeId, op: Op, is_alone: bool, is_scripted: bool, is_own: bool, is_repeat: bool },
     /// The leader checks that it still leads, before it answers the user's read (§8).
     Reading { leader: NodeId },
     /// The answer to the user's read is on its way.
@@ -57,8 +58,8 @@ pub enum State {
     OldEntries { leader: NodeId },
     /// The leader's configuration is joint, with this many old and new voters.
     Joint { leader: NodeId, old: usize, new: usize },
-    /// A server has restarted with its log, and has not heard from the leader what is committed. It may also lack entries.
-    Recovering { node: NodeId, leader: NodeId, is_behind: bool },
+    /// A server has restarted with its log, and has not heard from the leader what is committed.
+    Recovering { node: NodeId },
     /// A server that the leader reaches lacks committed entries.
     Behind { node: NodeId, leader: NodeId },
     /// A leader reaches no majority, and has no successor.
@@ -204,7 +205,7 @@ impl Analysis<'_> {
 }
 
 /// Returns the latest of the leaders that reach a majority.
-pub(super) fn working_leader(world: &World) -> Option<&Server> {
+pub(crate) fn working_leader(world: &World) -> Option<&Server> {
     let leaders = servers(world).filter(|node| node.role() == RoleName::Leader);
     leaders.filter(|node| reaches_majority(world, node.id())).max_by_key(|node| node.current_term())
 }
@@ -230,17 +231,16 @@ fn with_leader(analysis: Analysis, leader: &Server) -> Vec<State> {
     if last_old_entry(leader).is_some() {
         states.push(State::OldEntries { leader: id });
     }
-    // `Copying` counts one majority, which would be wrong in a joint configuration: that needs two.
+    // In a joint configuration, it matters more that each entry needs two majorities.
     if configuration.is_joint() {
         let old = configuration.outgoing().len();
         let new = configuration.voters().len();
         states.push(State::Joint { leader: id, old, new });
-    } else if let Some((entry, KvCommand { op, client, .. })) = oldest_uncommitted_command(leader) {
-        let quorum = Quorum::of(leader, Rule::CommitMajority, configuration.voters());
+    } else if let Some((entry, KvCommand { op, client, .. })) = command_to_tell(leader) {
         states.push(State::Copying {
             leader: id,
             op,
-            quorum,
+            is_alone: configuration.voters() == [id],
             is_scripted: &*client.0 == SCRIPTED_CLIENT,
             is_own: is_you(&client),
             is_repeat: analysis.is_repeat(leader.log(), entry),
@@ -269,11 +269,13 @@ fn calm_state(world: &World, leader: &Server) -> State {
     }
 }
 
-/// Skips the entries of earlier terms, because counting their copies does not commit them (§5.4.2).
-fn oldest_uncommitted_command(leader: &Server) -> Option<(&Entry, KvCommand)> {
+/// Returns the user's oldest uncommitted command, or else anybody's. It skips the entries of earlier terms, because
+/// counting their copies does not commit them (§5.4.2).
+fn command_to_tell(leader: &Server) -> Option<(&Entry, KvCommand)> {
     let uncommitted = leader.log().iter_from(leader.commit_index().next());
-    let mut own = uncommitted.filter(|entry| entry.term == leader.current_term());
-    own.find_map(|entry| Some((entry, command(entry)?)))
+    let of_its_term = uncommitted.filter(|entry| entry.term == leader.current_term());
+    let commands = of_its_term.filter_map(|entry| Some((entry, command(entry)?)));
+    commands.min_by_key(|(_, command)| !is_you(&command.client))
 }
 
 /// Returns why a running server does not follow the leader, or lags behind it. `None` if there is nothing to report.
@@ -314,9 +316,7 @@ fn why_not_following(analysis: Analysis, leader: &Server, server: &Server) -> Op
             Some(State::AnswersLost { node, leader: leader.id() })
         }
         RoleName::Follower if is_untracked(world, node) => Some(State::Untracked { node }),
-        RoleName::Follower if is_recovering(analysis, leader, server) => {
-            Some(State::Recovering { node, leader: leader.id(), is_behind })
-        }
+        RoleName::Follower if is_recovering(analysis, leader, server) => Some(State::Recovering { node }),
         RoleName::Follower if is_behind && reaches(world, leader.id(), node) => {
             Some(State::Behind { node, leader: leader.id() })
         }

@@ -1,7 +1,9 @@
 //! The states and the news of the analysis, each as one sentence of at most 110 characters, which fit the caption.
 //!
-//! A sentence begins with a fact about this run, and most end with the rule of Raft behind it, or with what to do. Where
-//! Raft cannot keep its guarantees, such a rule may be false, so those statements have a second wording without it.
+//! A sentence that passes has one idea in about ten words, and leaves counts to the badges. One that stays may be longer.
+//!
+//! Many sentences add the rule of Raft behind their fact, or what to do. Where Raft cannot keep its guarantees, such a
+//! rule may be false, so those statements have a second wording without it.
 
 use mini_raft_core::kv::Op;
 use mini_raft_core::raft::NodeId;
@@ -15,8 +17,8 @@ use crate::analysis::news::{CommitKind, DroppedMessage, News};
 use crate::analysis::reads::ReadAnswer;
 use crate::analysis::request_wait::Wait;
 use crate::analysis::role::is_deposed;
-use crate::analysis::states::{State, is_only_paused};
-use crate::analysis::tally::{Quorum, majority_of};
+use crate::analysis::states::{State, is_only_paused, working_leader};
+use crate::analysis::tally::majority_of;
 use crate::{t, tr, trn};
 
 /// Maximum number of characters of a key or a value.
@@ -101,19 +103,18 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
         State::TooSlow(_) => {
             tr!("Messages are too slow for an election: lower the latency, or make the timers longer.")
         }
-        // Votes arrive faster than anybody can read, so only the badge counts them.
-        State::Candidate { node, quorum: Some(Quorum { needed, voters }), has_timed_out } => {
+        State::Candidate { node, is_joint: false, has_timed_out } => {
             if has_timed_out {
-                tr!("{node} times out and asks for votes: it needs {needed} of {voters}.")
+                tr!("{node} times out and asks for votes.")
             } else {
-                tr!("{node} asks for votes: it needs {needed} of {voters}.")
+                tr!("{node} asks for votes.")
             }
         }
         State::Candidate { node, .. } => {
             tr!("{node} needs a majority of the old voters and of the new voters.")
         }
         State::PreCandidate { node } => {
-            tr!("{node} times out and asks whether it could win an election.")
+            tr!("{node} times out and asks whether it could win.")
         }
         State::PreVoteRefused { node, has_leader: true } => {
             tr!("{node} was refused: the others still hear from a leader, so no election begins.")
@@ -125,112 +126,99 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
             tr!("{node} hears no leader, but cannot reach a majority, so it begins no election.")
         }
         State::TooFewVotes { node, term } => {
-            tr!("{node} has too few votes in term {term}. The next timeout starts a new vote.")
+            tr!("{node} has too few votes to win term {term}.")
         }
         State::Reading { leader } => {
-            tr!("Before it answers your read, {leader} asks a majority whether it still leads.")
+            tr!("{leader} first asks a majority whether it still leads.")
         }
         State::Answering(ref answer) => read_answer(answer, may_cite_rule && asks_majority(world)),
         State::OldEntries { leader } => {
-            tr!("{leader} has entries of an old term. It commits them only with an entry of its own term.")
-        }
-        State::Rivals { ref nodes, .. } if may_cite_rule => {
-            tr!("{servers} ask for votes, and at most one can win.", servers = names(nodes))
+            tr!("{leader} commits old entries only together with a new one.")
         }
         State::Rivals { ref nodes, .. } => tr!("{servers} ask for votes.", servers = names(nodes)),
         State::SplitVote { term, .. } => {
-            tr!("A split vote: nobody has a majority in term {term}. The next timeout starts a new vote.")
+            tr!("A split vote: nobody has a majority in term {term}.")
         }
         State::Refused { node } => vote::too_many_refuse(node),
-        State::Copying {
-            leader, ref op, quorum: Quorum { needed, voters }, is_scripted, is_repeat, ..
-        } => match voters {
-            1 => tr!("{leader} stores {change}. It is a majority by itself.", change = change(op)),
-            2.. if is_repeat => tr!(
-                "{leader} got {change} again, and copies the repeat too: {needed} of {voters} must have it.",
-                change = change(op)
-            ),
+        State::Copying { leader, ref op, is_alone: true, .. } => {
+            tr!("{leader} stores {change}. It is a majority by itself.", change = change(op))
+        }
+        State::Copying { leader, ref op, is_repeat: true, .. } => {
+            tr!("{leader} copies a retry of {change}.", change = change(op))
+        }
+        State::Copying { leader, ref op, is_scripted: true, .. } => {
             // Translators: "app" is the name of a client, and stays as it is.
-            2.. if is_scripted => tr!(
-                "The client “app” sent {change}. {leader} copies it: {needed} of {voters} must have it.",
-                change = change(op)
-            ),
-            _ => tr!(
-                "{leader} copies {change} to the others: {needed} of {voters} must have it.",
-                change = change(op)
-            ),
-        },
+            tr!("The client “app” sent {change}. {leader} copies it.", change = change(op))
+        }
+        State::Copying { leader, ref op, .. } => {
+            tr!("{leader} copies {change} to the others.", change = change(op))
+        }
         State::Joint { leader, old, new } if may_cite_rule => {
             tr!("{leader} goes from {old} to {new} voters, and needs a majority of both groups.")
         }
         State::Joint { leader, old, new } => tr!("{leader} goes from {old} to {new} voters."),
-        State::Recovering { node, leader, is_behind: true } => {
-            tr!("{node} still has its log, and learns from {leader} what it missed and what is committed.")
-        }
-        State::Recovering { node, leader, is_behind: false } => {
-            tr!("{node} still has its log, and learns from {leader} what is committed.")
+        State::Recovering { node } => {
+            tr!("{node} must rebuild its data from committed entries.")
         }
         State::Behind { node, leader } => tr!("{node} is behind: {leader} sends what is missing."),
         State::LeaderCutOff { leader: old } if is_old_leader(world, old) => {
             tr!("{old} is cut off and still acts as the leader.")
         }
         State::LeaderCutOff { leader } if may_cite_rule => {
-            tr!("The leader, {leader}, cannot reach a majority, so it commits nothing new.")
+            tr!("{leader} cannot reach a majority, so it commits nothing new.")
         }
         State::LeaderCutOff { leader } => tr!("The leader, {leader}, cannot reach a majority."),
         State::OldLeader { old, new } if may_cite_rule => {
-            tr!("{old} is cut off and still acts as the leader, but only {new} can commit a new change.")
+            tr!("{old} still acts as the leader, but only {new} can commit.")
         }
         State::OldLeader { old, .. } => tr!("{old} is cut off and still acts as the leader."),
         State::TwoLeaders { old, new, is_same_term: true } => {
             tr!("{old} and {new} both lead in the same term.")
         }
         State::TwoLeaders { old, new, .. } => {
-            tr!("{old} still acts as the leader, although {new} leads in a later term.")
+            tr!("{old} has not heard that {new} leads a later term.")
         }
         State::LateCandidate { node, leader } => {
             tr!("{node} still waits for votes, although {leader} has won.")
         }
         State::LaterTerm { node, leader } => tr!("{node} is in a later term than the leader, {leader}."),
         State::Conflicting { node, leader } => {
-            tr!("{node} still has an entry that the leader, {leader}, does not have.")
+            tr!("{node} has an entry that the leader, {leader}, lacks.")
         }
         State::HeartbeatOverdue { node } => tr!("{node} waits for a heartbeat, and its timer runs down."),
         State::AnswersLost { node, leader } => {
-            tr!("The link from {node} to {leader} is broken, so no answer gets through.")
+            tr!("A broken link stops the answers from {node} to {leader}.")
         }
         State::CandidateCutOff { node, .. } => {
             tr!("{node} asks for votes, but cannot reach a majority.")
         }
         State::FollowerCutOff { node, leader } => {
-            tr!("The link from {leader} to {node} is broken, so no heartbeat gets through.")
+            tr!("A broken link stops the heartbeats from {leader} to {node}.")
         }
         State::LeaderPaused { leader } if is_old_leader(world, leader) => server::are_paused(&[leader]),
         State::LeaderPaused { leader } => tr!("The leader, {leader}, is paused and sends no heartbeats."),
         State::Waiting(wait) => waiting_request(wait, may_cite_rule),
         State::Untracked { node } => super::live::untracked(node),
         State::Uncommitted { leader } => {
-            tr!("{leader} is the leader, and has not committed its last entry yet.")
+            tr!("{leader} leads, and its last entry is not committed yet.")
         }
         // The timers of real servers are unknown, so the stage has no rings.
         State::NoLeader if world.record().is_some() => {
-            tr!("There is no leader, so each server waits for its timer.")
+            tr!("With no leader, each server waits for its timer.")
         }
         State::NoLeader => {
-            tr!("There is no leader, so each server waits for its timer: the ring around it.")
+            tr!("There is no leader. Each ring is a server’s timer.")
         }
         State::Degraded { leader, running, voters } if !may_cite_rule => trn!(
             "{leader} is the leader, and 1 of {voters} servers is running.",
             "{leader} is the leader, and {running} of {voters} servers are running.",
             running
         ),
-        State::Degraded { leader, running, voters } => {
-            trn!(
-                "{leader} is the leader, and 1 of {voters} servers is running: still a majority.",
-                "{leader} is the leader, and {running} of {voters} servers are running: still a majority.",
-                running
-            )
-        }
+        State::Degraded { leader, running, voters } => trn!(
+            "{leader} leads, and 1 of {voters} is still a majority.",
+            "{leader} leads, and {running} of {voters} are still a majority.",
+            running
+        ),
         State::Leading { leader } if world.machines().len() == 1 => {
             tr!("{leader} is the leader. It is a majority by itself.")
         }
@@ -244,33 +232,25 @@ fn waiting_request(wait: Wait, may_cite_rule: bool) -> String {
     match wait {
         Wait::NotRunning(by) => tr!("Your request waits for {by}, which is not running."),
         Wait::NoMajority(node) if may_cite_rule => {
-            tr!("Your request waits: {node} still acts as the leader, but cannot reach a majority.")
+            tr!("Your request waits, because {node} cannot reach a majority.")
         }
         Wait::NoMajority(node) => tr!("Your request is at {node}, which cannot reach a majority."),
         Wait::NoLeader => tr!("There is no leader, so your request waits."),
-        Wait::Lost => tr!("Your request or its answer was lost, so your client still waits."),
+        Wait::Lost => tr!("Your request or its answer was lost."),
         Wait::Searching { leader } => {
-            tr!("Your request waits: your client has not found the leader, {leader}.")
+            tr!("Your client has not found the leader, {leader}.")
         }
         Wait::Answer(node) => tr!("Your client waits for the answer of {node}."),
         Wait::Undecided => {
-            tr!(
-                "Your write is not committed, but a running server has it. So the next leader may still commit it."
-            )
+            tr!("Your write is uncommitted, but may survive.")
         }
         Wait::Inherited { leader } => {
-            tr!(
-                "{leader} has your write from an earlier term. It commits it only with an entry of its own term."
-            )
+            tr!("{leader} commits your write only together with its own entry.")
         }
-        Wait::Unconfirmed { will_retry } => {
-            let fact = if may_cite_rule {
-                tr!("Your write is final, but your client has not heard that.")
-            } else {
-                tr!("Your write is committed, but your client has not heard that.")
-            };
-            if will_retry { sentences([fact, tr!("Without an answer, it asks again.")]) } else { fact }
+        Wait::Unconfirmed { .. } if may_cite_rule => {
+            tr!("Your write is final, but your client has not heard.")
         }
+        Wait::Unconfirmed { .. } => tr!("Your write is committed, but your client has not heard."),
         Wait::Gone => tr!("Your write is lost: no log has it, and your client does not send it again."),
     }
 }
@@ -279,13 +259,13 @@ fn waiting_request(wait: Wait, may_cite_rule: bool) -> String {
 fn dropped(message: DroppedMessage) -> String {
     match message {
         DroppedMessage::VoteRequest => {
-            tr!("A request for a vote is dropped. A candidate asks only once in a term.")
+            tr!("A vote request is dropped. Candidates ask once per term.")
         }
         DroppedMessage::VoteReply => {
-            tr!("The answer to a request for a vote is dropped. A candidate asks only once in a term.")
+            tr!("A voter’s answer is dropped. Candidates ask once per term.")
         }
         DroppedMessage::Replication => {
-            tr!("A message is dropped. A leader keeps sending heartbeats, and whatever a follower lacks.")
+            tr!("A message is dropped. A leader resends whatever is missing.")
         }
         DroppedMessage::Other => tr!("A message is dropped, and nobody is told."),
     }
@@ -295,9 +275,17 @@ fn is_old_leader(world: &World, id: NodeId) -> bool {
     world.machine(id).and_then(Machine::node).is_some_and(|node| is_deposed(world, node))
 }
 
+/// Describes news. What it adds about the present holds in this world, which may have changed since.
 pub fn news(news: &News, world: &World) -> String {
-    let has_rule = !matches!(news, News::Read(_)) || asks_majority(world);
-    worded(news, has_rule && guarantees_hold(world))
+    let is_rule_true = match news {
+        News::Healed { link: None } if has_cuts(world) => {
+            return tr!("Some links heal, but others are still cut.");
+        }
+        News::Crashed { .. } => working_leader(world).is_some(),
+        News::Read(_) => asks_majority(world),
+        _ => true,
+    };
+    worded(news, is_rule_true && guarantees_hold(world))
 }
 
 /// Like [`news`], without the rule behind it.
@@ -319,14 +307,11 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
             tr!("The leader, {node}, has crashed, so its heartbeats stop.")
         }
         News::Crashed { node, .. } if may_cite_rule => {
-            tr!("{node} has crashed, but a majority is enough to go on.")
+            tr!("{node} has crashed, but the leader still has a majority.")
         }
         News::Crashed { node, .. } => full_stop(&tr!("{node} crashes")),
-        News::Restarted { node, is_empty: false } if may_cite_rule => {
-            tr!("{node} restarts with its log. It rebuilds its data when it learns what is committed.")
-        }
         News::Restarted { node, is_empty: false } => {
-            tr!("{node} restarts as a follower, with the log on its disk.")
+            tr!("{node} restarts with its log.")
         }
         News::Restarted { node, is_empty: true } => tr!("{node} restarts with an empty disk."),
         News::Wiped { node } if may_cite_rule => {
@@ -336,13 +321,13 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
         News::Paused { node } => tr!("{node} pauses, which looks like a crash to the others."),
         News::Resumed { node } => full_stop(&tr!("{node} resumes")),
         News::Cut { from, to, both: true } => {
-            tr!("The link between {from} and {to} breaks, and nobody is told.")
+            tr!("The link between {from} and {to} breaks silently.")
         }
         News::Cut { from, to, both: false } => {
-            tr!("The link from {from} to {to} breaks, and nobody is told.")
+            tr!("The link from {from} to {to} breaks silently.")
         }
         News::Partitioned if may_cite_rule => {
-            tr!("Several links break, and only a majority can still decide.")
+            tr!("Several links break, and only a majority can decide.")
         }
         News::Partitioned => tr!("Several links break."),
         News::Healed { link: Some((one, other)) } => tr!("The link between {one} and {other} heals."),
@@ -383,19 +368,17 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
             ),
         },
         News::Retired { node } => tr!("The leader, {node}, is removed from the voters, and steps down."),
-        News::Won { node, term, votes } if may_cite_rule => trn!(
-            "{node} becomes the leader of term {term} with 1 vote, a majority.",
-            "{node} becomes the leader of term {term} with the first {votes} votes, a majority.",
-            votes
-        ),
+        News::Won { node, term, .. } if may_cite_rule => {
+            tr!("{node} becomes the leader of term {term} with a majority.")
+        }
         News::Won { node, term, votes } => tally::won(node, term, votes as usize),
         News::Deposed { node, by, term } => {
-            tr!("The leader, {node}, hears of term {term} from {by}, and steps down.")
+            tr!("{node} hears of term {term} from {by}, and steps down.")
         }
         News::Resigned { node } => tr!("The leader, {node}, gets too few answers, and steps down."),
         News::Replaced { node, count } if may_cite_rule => trn!(
-            "{node} removes 1 entry to match the leader: nothing committed is lost.",
-            "{node} removes {count} entries to match the leader: nothing committed is lost.",
+            "{node} removes 1 uncommitted entry to match the leader.",
+            "{node} removes {count} uncommitted entries to match the leader.",
             count
         ),
         News::Replaced { node, count } => trn!(
@@ -404,8 +387,8 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
             count
         ),
         News::OldLeaderRepaired { node, count } if may_cite_rule => trn!(
-            "The old leader, {node}, steps down and loses 1 entry: nothing committed is lost.",
-            "The old leader, {node}, steps down and loses {count} entries: nothing committed is lost.",
+            "The old leader, {node}, steps down and loses 1 uncommitted entry.",
+            "The old leader, {node}, steps down and loses {count} uncommitted entries.",
             count
         ),
         News::OldLeaderRepaired { node, count } => trn!(
@@ -414,7 +397,7 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
             count
         ),
         News::SnapshotTaken { node } => {
-            tr!("{node} takes a snapshot: a copy of its data replaces the entries that it has applied.")
+            tr!("{node} takes a snapshot: its data replaces the applied entries.")
         }
         News::RetryCommitted { leader, ref op } => {
             tr!("{leader} commits {change} only because your client sent it again.", change = change(op))
@@ -422,14 +405,12 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
         News::SnapshotInstalled { node } => {
             tr!("{node} catches up with a snapshot: a copy of all the data.")
         }
-        News::Committed { leader, ref op, kind: CommitKind::Inherited, .. } if may_cite_rule => tr!(
-            "Your write survives: {leader} commits its own no-op, which makes {change} final too.",
-            change = change(op)
-        ),
-        News::Committed { leader, ref op, kind: CommitKind::Repeat, .. } if may_cite_rule => tr!(
-            "{leader} got {change} again, and skips it: a client’s retry is never applied twice.",
-            change = change(op)
-        ),
+        News::Committed { leader, ref op, kind: CommitKind::Inherited, .. } if may_cite_rule => {
+            tr!("Your write survives: {leader}’s no-op makes {change} final.", change = change(op))
+        }
+        News::Committed { leader, ref op, kind: CommitKind::Repeat, .. } if may_cite_rule => {
+            tr!("{leader} skips the retry: {change} is never applied twice.", change = change(op))
+        }
         News::Committed { leader, ref op, kind: CommitKind::Repeat, .. } => {
             tr!("{leader} commits {change} again.", change = change(op))
         }
@@ -452,11 +433,7 @@ fn read_answer(answer: &ReadAnswer, is_confirmed: bool) -> String {
         Some(value) => tr!("{server} answers “{value}”", value = short(value)),
         None => tr!("{server} answers that there is no such key"),
     });
-    if is_confirmed {
-        sentences([result, tr!("The leader first made sure that a majority still follows it.")])
-    } else {
-        result
-    }
+    if is_confirmed { sentences([result, tr!("A majority has confirmed the leader.")]) } else { result }
 }
 
 /// Names an operation, as the object of a sentence. Its key and its value are [`literals`].

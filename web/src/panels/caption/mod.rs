@@ -11,7 +11,7 @@ use mini_raft_presenter::panels::caption::narrator::Narrator;
 use mini_raft_presenter::panels::caption::view::{CaptionView, caption_view, caption_with};
 
 use crate::browser;
-use crate::state::{Refresh, use_run};
+use crate::state::{Refresh, use_run, use_shared};
 use crate::ui::{explained_with, is_long, named};
 
 /// How often the caption looks whether the user still reads about one of its terms, in milliseconds.
@@ -22,7 +22,9 @@ const HELD_MS: f64 = 250.0;
 #[component]
 pub fn Caption() -> impl IntoView {
     let element = NodeRef::<html::P>::new();
-    let narrator = StoredValue::new_local(Narrator::default());
+    let narrator = use_shared().narrator;
+    // The narrator has missed all that happened while the page had no caption.
+    narrator.set_value(Narrator::default());
     // The time to read a statement may end while nothing happens in the run, so a timer updates the caption then.
     let line_read = Trigger::new();
     let timer = StoredValue::new_local(None::<Timeout>);

@@ -16,7 +16,7 @@ It is the consensus algorithm inside etcd, Consul and CockroachDB.
 Try this · {number} of {count}
 Wait for the crown.
 Go on
-There is no leader, so each server waits for its timer: the ring around it.
+There is no leader. Each ring is a server’s timer.
 follower
 Logs
 Data

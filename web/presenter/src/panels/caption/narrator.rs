@@ -4,10 +4,14 @@
 //! ended. While the run plays, a true sentence stays until it can be read, and the steps that pass in that time are
 //! skipped. So is a state that is about to end. News stays until it ends, unless there is more to tell than the
 //! background. The caption never goes back to older news.
+//!
+//! At Play's own pace, the run also waits for the reader: it slows down so that its next step comes when the sentence has
+//! been read. It never stops, and an action of the user ends the wait.
 
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::BranchId;
 
+use super::look_ahead::{delays_visitor, early_end, is_true_among, next_step_at};
 use super::statement::Statement;
 use crate::analysis::election::slow_network;
 use crate::analysis::importance::Importance;
@@ -15,15 +19,13 @@ use crate::analysis::news::{CommitKind, News};
 use crate::analysis::states::State;
 use crate::cluster_view::run_source::RunSource;
 use crate::session::PageSession;
-use crate::text::reading_time::reading_ms;
 use crate::text::statement::obstacle;
 
-/// The time to notice a new sentence, in real milliseconds.
-const NOTICE_MS: f64 = 500.0;
-/// The time after which a statement gives way to something new, even if it has not been read to its end.
+/// The time after which a statement gives way to something new, even if it has not been read to its end. At
+/// Play's own pace, none does.
 const SHOWN_MS_MIN: f64 = 1_200.0;
-/// Nobody can read a sentence in less real time than this.
-const READABLE_MS: f64 = 1_000.0;
+/// How long news that has ended may stay after it has been read, in real milliseconds.
+const BRIDGE_MS: f64 = 1_000.0;
 /// How long news may wait for its turn to be read, in real milliseconds.
 const WAIT_MS_MAX: f64 = 3_000.0;
 
@@ -49,12 +51,14 @@ pub struct Narrator {
     read_at_ms: f64,
     /// The real time from which it gives way to something new.
     replaceable_at_ms: f64,
+    /// The moment of the run's next step after the line, once the pace has needed it.
+    next_step_at: Option<Micros>,
     /// Where the run was at the last update.
     position: Option<Position>,
     /// The number of the first event that may still be news.
     news_from: u64,
-    /// The state that was last left out because it is about to end.
-    skipped: Option<State>,
+    /// The state that was last left out because it is about to end, and the moment of that end.
+    skipped: Option<(State, Micros)>,
     /// The state that stops the cluster.
     obstacle: Option<State>,
 }
@@ -94,7 +98,7 @@ impl Narrator {
     pub fn update(&mut self, session: &PageSession, now_ms: f64, is_held: bool) -> Line {
         let states = session.analysis().states();
         self.update_obstacle(session, &states[0]);
-        self.skipped.take_if(|skipped| !is_among(skipped, &states));
+        self.skipped.take_if(|(_, end)| *end <= session.run().now());
 
         let position = Position::of(session);
         let continues_from = self.position.replace(position).filter(|before| position.follows(*before));
@@ -120,6 +124,19 @@ impl Narrator {
         if self.line.as_ref() == Some(&next) { next } else { self.show(next, session, now_ms) }
     }
 
+    /// Returns how much of a frame's real time the run may play, so that the line is read before the next step. The
+    /// frame ends at `now_ms`.
+    pub fn playable_ms(&mut self, session: &PageSession, frame_ms: f64, now_ms: f64) -> f64 {
+        let Some(line) = &self.line else { return frame_ms };
+        if now_ms >= self.read_at_ms || !session.waits_for_caption() {
+            return frame_ms;
+        }
+        let unread_ms = self.read_at_ms - now_ms + frame_ms;
+        let step_at = *self.next_step_at.get_or_insert_with(|| next_step_at(&line.statement, session));
+        let to_step = step_at - session.run().now();
+        frame_ms * session.slowdown(to_step, unread_ms)
+    }
+
     fn line_while_playing(
         &mut self,
         session: &PageSession,
@@ -134,12 +151,19 @@ impl Narrator {
             return shown;
         }
         let is_read = now_ms >= self.read_at_ms;
+        if session.waits_for_caption() {
+            let importance = next.statement.importance();
+            let is_due = is_read && !delays_visitor(session, importance);
+            let gives_way = is_due || importance == Importance::Violation;
+            return if gives_way && !self.skips(&next.statement, session) { next } else { shown };
+        }
+
         let has_ended = has_ended(&shown, session, Micros::ZERO);
         // News that has ended may bridge one step that is too short.
-        if has_ended && now_ms >= self.read_at_ms + READABLE_MS {
+        if has_ended && now_ms >= self.read_at_ms + BRIDGE_MS {
             return lasting_instead_of(next, states, session);
         }
-        let is_hurried = has_ended || is_urgent(&next.statement, &shown.statement, session);
+        let is_hurried = has_ended || is_urgent(&next.statement, &shown.statement);
         let gives_way = is_read || (is_hurried && now_ms >= self.replaceable_at_ms);
         if gives_way && !self.skips(&next.statement, session) { next } else { shown }
     }
@@ -157,12 +181,11 @@ impl Narrator {
     /// Whether a statement would end before anybody could read it. The run is simulated ahead only once for each.
     fn skips(&mut self, statement: &Statement, session: &PageSession) -> bool {
         let Statement::State(state) = statement else { return false };
-        if self.skipped.as_ref().is_some_and(|skipped| skipped.is_like(state)) {
+        if self.skipped.as_ref().is_some_and(|(skipped, _)| skipped.is_like(state)) {
             return true;
         }
-        let ends_soon = coming_states(session).is_some_and(|coming| !lasts(state, &coming));
-        self.skipped = ends_soon.then(|| state.clone());
-        ends_soon
+        self.skipped = early_end(state, session).map(|end| (state.clone(), end));
+        self.skipped.is_some()
     }
 
     /// Remembers what stops the cluster. `state` is the most important of the states that hold now.
@@ -195,7 +218,8 @@ impl Narrator {
 
     /// Makes this the present line, and sets how long it stays. All that has happened so far is no longer news.
     fn show(&mut self, line: Line, session: &PageSession, now_ms: f64) -> Line {
-        self.read_at_ms = now_ms + NOTICE_MS + reading_ms(&line.statement.sentence(session.world()));
+        self.read_at_ms = now_ms + line.statement.reading_ms(session.world());
+        self.next_step_at = None;
         self.replaceable_at_ms = now_ms + SHOWN_MS_MIN;
         self.news_from = session.run().event_count();
         self.line.insert(line).clone()
@@ -220,7 +244,7 @@ fn outlasts(shown: &Line, next: &Line, session: &PageSession) -> bool {
 }
 
 /// Whether the next statement need not wait until the shown one has been read to its end.
-fn is_urgent(next: &Statement, shown: &Statement, session: &PageSession) -> bool {
+fn is_urgent(next: &Statement, shown: &Statement) -> bool {
     // That a request still waits is nothing new. And the retry of a write makes sense only to somebody who has read that
     // the write has survived.
     let is_wait = matches!(next, Statement::State(State::Waiting(_)));
@@ -228,11 +252,10 @@ fn is_urgent(next: &Statement, shown: &Statement, session: &PageSession) -> bool
     if is_wait || has_survived {
         return next.importance() > shown.importance();
     }
-    match next.importance() {
-        // Only a paced run leaves the time to tell of each write.
-        Importance::Routine => session.is_paced(),
-        importance => importance >= Importance::Request || importance > shown.importance(),
-    }
+    // Other clients write too often to tell of each write.
+    let importance = next.importance();
+    importance != Importance::Routine
+        && (importance >= Importance::Request || importance > shown.importance())
 }
 
 /// Whether the line has news whose next step has happened, or that is from before this moment.
@@ -241,32 +264,14 @@ fn has_ended(line: &Line, session: &PageSession, since: Micros) -> bool {
     session.analysis().open_news(event, since).iter().all(|(_, open)| *open != event)
 }
 
-fn is_among(state: &State, states: &[State]) -> bool {
-    states.iter().any(|other| other.is_like(state))
-}
-
-/// Whether the sentence of a state stays true. The answer to a read goes on as news when it has arrived.
-fn lasts(state: &State, coming: &[State]) -> bool {
-    matches!(state, State::Answering(_)) || is_among(state, coming)
-}
-
-/// Returns the states that will hold after [`READABLE_MS`], if a simulation plays at its default speed.
-fn coming_states(session: &PageSession) -> Option<Vec<State>> {
-    let span = session.span_at_default_speed(READABLE_MS)?;
-    let mut future = session.run().present().clone();
-    future.run_until(future.now() + span, &mut Vec::new());
-    Some(session.analysis().states_in(future.world()))
-}
-
 /// Returns the line, unless it is about to end and another present state is not. The background never
 /// hides a step.
 fn lasting_instead_of(line: Line, states: &[State], session: &PageSession) -> Line {
+    let mut steps = states.iter().filter(|state| state.importance() > Importance::Background);
     if let Statement::State(state) = &line.statement
         && states.len() > 1
-        && let Some(coming) = coming_states(session)
-        && !lasts(state, &coming)
-        && let Some(lasting) = states.iter().find(|other| is_among(other, &coming))
-        && lasting.importance() > Importance::Background
+        && early_end(state, session).is_some()
+        && let Some(lasting) = steps.find(|other| early_end(other, session).is_none())
     {
         return Line::of_state(lasting);
     }
@@ -276,7 +281,10 @@ fn lasting_instead_of(line: Line, states: &[State], session: &PageSession) -> Li
 /// Returns the line with the present counts of its state. `None` if it is no longer true.
 fn kept_true(line: Line, states: &[State], session: &PageSession) -> Option<Line> {
     match &line.statement {
-        Statement::State(shown) => states.iter().find(|state| state.is_like(shown)).map(Line::of_state),
+        Statement::State(shown) => match states.iter().find(|state| state.is_like(shown)) {
+            Some(state) => Some(Line::of_state(state)),
+            None => is_true_among(shown, states).then_some(line),
+        },
         Statement::News(news) => {
             let is_true = session.analysis().is_current(news) && is_worth_telling(news, states);
             is_true.then_some(line)

@@ -81,8 +81,8 @@ fn two_leaders_matter_more_than_a_broken_link() {
     page.session.update(ClusterMsg::TransferTo(4));
     page.read_until("node-4 is the leader");
     page.session.update(ClusterMsg::Partition(vec![3, 4]));
-    page.read_until("node-4 is cut off and still acts as the leader, but only");
-    assert!((0..200).all(|_| page.read().starts_with("node-4 is cut off")), "{}", page.read());
+    page.read_until("node-4 still acts as the leader, but only");
+    assert!((0..200).all(|_| page.read().starts_with("node-4 still acts")), "{}", page.read());
 }
 
 #[test]
@@ -135,12 +135,13 @@ fn after_a_heal_one_sentence_tells_what_the_old_leader_loses() {
         page.session.update(ClusterMsg::Partition(vec![old, (old + 1) % 5]));
         page.session.update(set("name", "Ada"));
         page.read_until("becomes the leader");
-        page.read_until(&format!("Your request waits: node-{old} still acts as the leader"));
+        page.read_until(&format!("Your request waits, because node-{old} cannot reach a majority"));
         for _ in 0..frames * 7 {
             page.frame();
         }
         page.session.update(ClusterMsg::HealAll);
-        let told = page.read_until(&format!("The old leader, node-{old}, steps down and loses 1 entry"));
+        let told =
+            page.read_until(&format!("The old leader, node-{old}, steps down and loses 1 uncommitted entry"));
         assert!(!told.contains(CALM), "{told}");
         assert!((0..20).all(|_| page.read().contains("steps down and loses")), "{}", page.read());
     }

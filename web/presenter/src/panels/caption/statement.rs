@@ -6,6 +6,10 @@ use crate::analysis::importance::Importance;
 use crate::analysis::news::News;
 use crate::analysis::states::State;
 use crate::text;
+use crate::text::reading_time::subtitle_ms;
+
+/// The time to notice a new sentence, in real milliseconds.
+const NOTICE_MS: f64 = 100.0;
 
 /// Something that is true of a run.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,6 +26,11 @@ impl Statement {
             Statement::State(state) => text::statement::state(state, world),
             Statement::News(news) => text::statement::news(news, world),
         }
+    }
+
+    /// Returns the real time for which it must be shown to be read.
+    pub(super) fn reading_ms(&self, world: &World) -> f64 {
+        NOTICE_MS + subtitle_ms(&self.sentence(world))
     }
 
     /// Returns the fact alone, without the rule behind it.

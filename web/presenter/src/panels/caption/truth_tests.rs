@@ -15,14 +15,12 @@ use crate::analysis::data::{command, op_of};
 use crate::analysis::news::{CommitKind, DroppedMessage, News};
 use crate::analysis::request_wait::Wait;
 use crate::analysis::states::State;
-use crate::analysis::tally::Quorum;
 use crate::msg::{ClusterMsg, LibraryMsg, Msg, PageView, PlaybackMsg, is_you};
 use crate::session::PageSession;
 use crate::test_support::random_runs::witness::{Server, Witness, is_majority};
 use crate::test_support::random_runs::{
     FRAME_MS, FRAMES, PAPER, RandomRun, Verdicts, latency, playing, scenario, seeds, set,
 };
-use crate::text::reading_time::reading_ms;
 
 /// The number of characters that fit into the caption.
 const LENGTH_MAX: usize = 110;
@@ -55,7 +53,8 @@ impl Page {
 
     pub(super) fn frame(&mut self) -> Line {
         self.now_ms += FRAME_MS;
-        self.session.advance(FRAME_MS, || false);
+        let playable_ms = self.narrator.playable_ms(&self.session, FRAME_MS, self.now_ms);
+        self.session.advance(playable_ms, || false);
         self.narrator.update(&self.session, self.now_ms, self.is_held)
     }
 
@@ -80,11 +79,6 @@ impl Witness {
         let nobody_leads = !self.ids().any(|id| self.leads(id));
         let stands_in =
             |id: &NodeId, term| self.is(*id, RoleName::Candidate) && self.server(*id).term == term;
-        let quorum_of = |id| {
-            let configuration = self.configuration(id);
-            let voters = configuration.voters().len();
-            (!configuration.is_joint()).then_some(Quorum { needed: voters / 2 + 1, voters })
-        };
         // Servers may differ about the voters.
         let of_some_voters = |holds: &dyn Fn(&[NodeId]) -> bool| {
             self.ids().map(|id| self.configuration(id)).any(|it| holds(it.voters()) || holds(it.outgoing()))
@@ -113,10 +107,10 @@ impl Witness {
                     && of_some_voters(&|ids| 2 * count(ids, &|id| self.counts(id)) > ids.len())
             }
             State::TooSlow(slow) => nobody_leads && self.confirms_slow_network(slow),
-            State::Candidate { node, quorum, has_timed_out } => {
+            State::Candidate { node, is_joint, has_timed_out } => {
                 let server = self.server(node);
                 self.is(node, RoleName::Candidate)
-                    && quorum == quorum_of(node)
+                    && is_joint == self.configuration(node).is_joint()
                     && has_timed_out == server.has_timed_out
             }
             State::PreCandidate { node } => {
@@ -186,12 +180,13 @@ impl Witness {
                 self.is(node, RoleName::Candidate)
                     && !is_majority(&self.configuration(node), |id| !self.server(node).denied.contains(&id))
             }
-            State::Copying { leader, ref op, quorum, is_repeat, .. } => {
+            State::Copying { leader, ref op, is_alone, is_repeat, .. } => {
                 let server = self.server(leader);
                 let uncommitted = self.entries.range(..=server.last).rev().map(|(_, entry)| entry);
                 let mut own = uncommitted.take_while(|it| it.term == server.term && it.index > server.commit);
                 self.leads(leader)
-                    && Some(quorum) == quorum_of(leader)
+                    && !self.configuration(leader).is_joint()
+                    && is_alone == (self.configuration(leader).voters() == [leader])
                     && own.any(|entry| {
                         op_of(entry).as_ref() == Some(op) && (!is_repeat || self.is_repeat(entry))
                     })
@@ -201,14 +196,13 @@ impl Witness {
                 self.leads(leader)
                     && (old, new) == (configuration.outgoing().len(), configuration.voters().len())
             }
-            State::Recovering { node, leader, is_behind } => {
+            State::Recovering { node } => {
                 let server = self.server(node);
-                let committed = self.server(leader).commit;
-                self.leads(leader)
+                let knows_more = |leader| self.leads(leader) && server.commit < self.server(leader).commit;
+                self.ids().any(knows_more)
                     && self.crashes.iter().any(|(crashed, _)| *crashed == node)
                     && !server.was_ever_wiped
-                    && server.commit < committed.min(server.last.index)
-                    && is_behind == (server.last.index < committed)
+                    && server.commit < server.last.index
             }
             State::Behind { node, leader } => {
                 self.leads(leader) && self.server(node).last.index < self.server(leader).commit
@@ -485,10 +479,15 @@ fn every_statement_is_reached_and_is_true_and_fits() {
                 Statement::News(news) => {
                     let event = run.witness.event_of(news);
                     verdicts.judge(&run, "News", news, event.is_some() && fits);
+                    if sentence.contains("the leader still has a majority") {
+                        let has_majority = run.witness.ids().any(|id| run.witness.leads(id));
+                        verdicts.judge(&run, "Majority", news, has_majority);
+                    }
                     let mut later = run.witness.events.iter().skip(event.unwrap_or_default() + 1);
                     let is_over = later.any(|event| is_next_step(news, event));
                     let is_being_read = run.session.player.is_playing()
-                        && now_ms - shown_since_ms < 1_500.0 + reading_ms(&sentence);
+                        && now_ms - shown_since_ms
+                            < 1_000.0 + FRAME_MS + line.statement.reading_ms(run.session.world());
                     verdicts.judge(&run, "Present", news, !is_over || is_being_read);
                 }
                 Statement::State(state) => {
@@ -507,6 +506,7 @@ fn every_statement_is_reached_and_is_true_and_fits() {
         ("Shown", states),
         ("State", "Joint OldEntries Recovering TwoLeaders LateCandidate LaterTerm Conflicting HeartbeatOverdue AnswersLost Uncommitted"),
         ("News", news),
+        ("Majority", "Crashed"),
     ]);
 }
 
@@ -533,7 +533,12 @@ fn without_a_rule_the_caption_promises_nothing_and_reports_the_violation() {
     let has_violation = (0..3_000).any(|_| {
         page.session.update(PlaybackMsg::Play);
         let line = page.frame();
-        assert!(!page.text(&line).contains("final") && !page.text(&line).contains("nothing"), "{line:?}");
+        assert!(
+            !page.text(&line).contains("final")
+                && !page.text(&line).contains("nothing")
+                && !page.text(&line).contains("uncommitted"),
+            "{line:?}"
+        );
         line.statement == Statement::News(News::Violation)
     });
     assert!(has_violation);
@@ -683,21 +688,21 @@ fn the_captions_tell_of_an_election_a_write_a_crash_and_a_restart() {
     }
     told.dedup();
     let expected = [
-        "There is no leader, so each server waits for its timer: the ring around it.",
-        "node-1 times out and asks for votes: it needs 3 of 5.",
-        "node-1 becomes the leader of term 1 with the first 3 votes, a majority.",
+        "There is no leader. Each ring is a server’s timer.",
+        "node-1 times out and asks for votes.",
+        "node-1 becomes the leader of term 1 with a majority.",
         "node-1 is the leader, and its heartbeats restart the timers.",
         "You send city = Oslo.",
-        "node-1 copies city = Oslo to the others: 3 of 5 must have it.",
+        "node-1 copies city = Oslo to the others.",
         "node-1 commits city = Oslo: a majority has it, so it is final.",
         "node-1 is the leader, and its heartbeats restart the timers.",
         "The leader, node-1, has crashed, so its heartbeats stop.",
-        "There is no leader, so each server waits for its timer: the ring around it.",
-        "node-3 times out and asks for votes: it needs 3 of 5.",
-        "node-3 becomes the leader of term 2 with the first 3 votes, a majority.",
-        "node-3 is the leader, and 4 of 5 servers are running: still a majority.",
-        "node-1 restarts with its log. It rebuilds its data when it learns what is committed.",
-        "node-1 still has its log, and learns from node-3 what it missed and what is committed.",
+        "There is no leader. Each ring is a server’s timer.",
+        "node-3 times out and asks for votes.",
+        "node-3 becomes the leader of term 2 with a majority.",
+        "node-3 leads, and 4 of 5 are still a majority.",
+        "node-1 restarts with its log.",
+        "node-1 must rebuild its data from committed entries.",
         "node-3 is the leader, and its heartbeats restart the timers.",
     ];
     assert_eq!(told, expected);

@@ -76,7 +76,7 @@ fn of_news(news: &News, session: &PageSession, parts: Parts) -> Option<String> {
         return (!matches!(news, News::Committed { .. } | News::RetryCommitted { .. }))
             .then(|| statement::bare_news(news));
     }
-    // "A majority is enough to go on" would mislead. The caption announces the deadlock itself.
+    // "Only a majority can decide" would mislead. The caption announces the deadlock itself.
     let is_stuck = analysis.states()[0].is_deadlock();
     if is_stuck || asks_about_write(session) {
         return Some(statement::bare_news(news));

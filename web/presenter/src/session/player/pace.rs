@@ -3,6 +3,8 @@
 //! A demonstration knows its future, and fits it into a few seconds. A visitor can change the future at any time, so this pace
 //! depends on the present alone. Each pace is a factor of the speed.
 
+use std::ops::RangeInclusive;
+
 use mini_raft_core::kv::KvCommand;
 use mini_raft_core::raft::{Body, Entry, Index, Node, Payload, RoleName, Switchable};
 use mini_raft_core::sim::{Client, DropReason, Flight, NetworkPayload, World};
@@ -15,7 +17,10 @@ use crate::analysis::servers;
 use crate::analysis::visitor::sending_client;
 use crate::msg::is_you;
 use crate::session::run::ActiveRun;
+use crate::session::{Narration, PageSession};
 
+/// The visitor reads the caption, and the next step is near. Messages still move visibly.
+const READING: f64 = 0.3;
 /// Votes are under way.
 const VOTING: f64 = 0.75;
 /// A change is under way.
@@ -40,6 +45,26 @@ const RETRY_MAX: Micros = Micros::from_millis(600);
 const MOVING: f64 = 0.08;
 /// Number of messages at the end of a move that have that pace. Earlier ones are up to as many times faster.
 const LAST_MESSAGES: f64 = 3.0;
+
+impl PageSession {
+    /// Whether the run slows down for the reader of the caption.
+    pub(crate) fn waits_for_caption(&self) -> bool {
+        let screen = self.screen();
+        self.is_paced() && screen.is_free_run() && screen.narration == Narration::Caption
+    }
+
+    /// Returns the simulated time that Play covers in this real time, at its slowest and at its fastest pace.
+    pub(crate) fn spans_in_play(&self, wall_ms: f64) -> RangeInclusive<Micros> {
+        let span_ms = wall_ms * self.player.playback.speed();
+        Micros::from_millis_f64(span_ms * READING)..=Micros::from_millis_f64(span_ms * SEARCHING)
+    }
+
+    /// Returns the factor by which Play must slow down, so that this simulated time lasts for this real time.
+    pub(crate) fn slowdown(&self, span: Micros, wall_ms: f64) -> f64 {
+        let needed_pace = span.as_millis_f64() / (wall_ms * self.player.playback.speed());
+        (needed_pace.max(READING) / pace(self.run())).min(1.0)
+    }
+}
 
 impl Player {
     /// Plays a frame of a run that consists of moves, and pauses at `end`. Only messages that arrive take time.

@@ -164,8 +164,8 @@ fn a_screen_reader_hears_the_moves_and_not_the_commands_that_steer_them() {
     let heard = session.names().in_text(&heard.join(" "));
     assert_eq!(
         heard,
-        "S1 becomes the leader of term 2 with the first 3 votes, a majority. \
-         The leader, S1, has crashed, so its heartbeats stop. The link from S2 to S3 breaks, and nobody is told."
+        "S1 becomes the leader of term 2 with a majority. \
+         The leader, S1, has crashed, so its heartbeats stop. The link from S2 to S3 breaks silently."
     );
 }
 

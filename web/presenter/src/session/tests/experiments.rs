@@ -280,7 +280,7 @@ fn the_caption_introduces_app_and_gives_a_rule_only_after_the_visitor_has_tried(
     play_until(&mut session, "the rule", |session| caption(session).ends_with("a majority, which is 3."));
 
     while press(&mut session) != "Switch all on" {}
-    play_until(&mut session, "the recovery", |session| caption(session).contains("still has its log"));
+    play_until(&mut session, "the recovery", |session| caption(session).contains("rebuild its data"));
     assert_eq!(press(&mut session), "Split it");
     assert_eq!(caption(&session), "Several links break.");
 }
@@ -324,7 +324,7 @@ fn the_speech_says_what_a_side_can_do_only_after_the_visitor_has_tried() {
     assert_eq!(spoken_split(&session), "Several links break.");
 
     press(&mut session);
-    assert_eq!(spoken_split(&session), "Several links break, and only a majority can still decide.");
+    assert_eq!(spoken_split(&session), "Several links break, and only a majority can decide.");
 }
 
 #[test]

@@ -134,7 +134,7 @@ fn the_crash_of_an_old_leader_is_not_the_crash_of_the_leader() {
 fn nothing_is_calm_while_a_server_without_a_vote_gets_no_heartbeats() {
     let learner = r#"{"at_ms":100,"do":"members","learners":["node-2"]},
         {"at_ms":200,"do":"partition","groups":[["node-0","node-1"],["node-2"]]}"#;
-    assert!(caption(&played(&[], learner, 900)).ends_with("no heartbeat gets through."));
+    assert!(caption(&played(&[], learner, 900)).starts_with("A broken link stops the heartbeats"));
 
     let removed = played(&[], r#"{"at_ms":100,"do":"members","remove":["node-2"]}"#, 245);
     assert_eq!(removed.analysis().states(), [State::HeartbeatOverdue { node: NodeId(2) }]);

@@ -34,6 +34,8 @@ mod partitions;
 mod previous_run;
 mod random_messages;
 mod random_moves;
+mod readable_captions;
+mod reader;
 mod recordings;
 mod released;
 mod selected_message;
@@ -387,7 +389,7 @@ fn a_screen_reader_hears_of_links_and_commits_in_one_sentence_each() {
     session.update(PlaybackMsg::SetSpeed(1.0));
     session.hear();
     session.update(ClusterMsg::Isolate(leader));
-    assert_eq!(session.hear(), ["Several links break, and only a majority can still decide."]);
+    assert_eq!(session.hear(), ["Several links break, and only a majority can decide."]);
     session.update(ClusterMsg::Rejoin(leader));
     assert_eq!(session.hear(), ["The links heal, and messages flow again."]);
     session.advance(2_000.0, || false);
@@ -406,7 +408,7 @@ fn a_screen_reader_is_not_told_that_a_lost_majority_can_go_on() {
         session.update(ClusterMsg::Crash(node));
         heard.extend(session.hear());
     }
-    assert_eq!(heard[1], format!("node-{} has crashed, but a majority is enough to go on.", others[1]));
+    assert_eq!(heard[1], format!("node-{} has crashed, but the leader still has a majority.", others[1]));
     assert_eq!(heard[2..], [format!("node-{} crashes.", others[2])]);
 }
 

@@ -50,8 +50,9 @@ fn no_caption_flashes_between_the_actions_of_a_visitor() {
             }
             let mut frames = Vec::new();
             for _ in 0..1_200 {
-                session.advance(FRAME_MS, || false);
                 now_ms += FRAME_MS;
+                let playable_ms = narrator.playable_ms(&session, FRAME_MS, now_ms);
+                session.advance(playable_ms, || false);
                 frames.push(caption_view(&narrator.update(&session, now_ms, false), "", &session).text);
             }
             // The next action cuts the last caption short.
@@ -72,6 +73,37 @@ fn a_stuck_cluster_with_a_leader_names_that_leader() {
         caption(&session),
         "The leader, node-4, has lost its majority, and nobody can replace it: heal a link."
     );
+}
+
+#[test]
+fn a_crash_leaves_the_leader_a_majority_only_if_it_reaches_one() {
+    // In each case three servers run, and one of them could win an election.
+    for (cut, has_majority) in [((1, 2), true), ((0, 1), false)] {
+        let mut session = after(12.0);
+        let first = leader(&session);
+        let node = |offset| (first + offset) % 5;
+        act(&mut session, ClusterMsg::Crash(node(3)));
+        act(&mut session, ClusterMsg::CutBoth(node(cut.0), node(cut.1)));
+        session.hear();
+        act(&mut session, ClusterMsg::Crash(node(4)));
+        assert_eq!(caption(&session).contains("majority"), has_majority, "{}", caption(&session));
+        assert_eq!(session.hear(), [caption(&session)]);
+    }
+
+    let mut session = after(0.0);
+    act(&mut session, ClusterMsg::Crash(4));
+    assert_eq!(caption(&session), "node-4 crashes.", "there is no leader yet");
+}
+
+#[test]
+fn messages_flow_again_only_if_no_cut_is_left() {
+    let mut session = after(12.0);
+    act(&mut session, ClusterMsg::CutBoth(2, 3));
+    act(&mut session, ClusterMsg::Isolate(0));
+    act(&mut session, ClusterMsg::Rejoin(0));
+    assert_eq!(caption(&session), "Some links heal, but others are still cut.");
+    act(&mut session, ClusterMsg::HealAll);
+    assert_eq!(caption(&session), "The links heal, and messages flow again.");
 }
 
 #[test]
@@ -98,12 +130,9 @@ fn a_paused_leader_has_lost_its_majority_only_if_resuming_it_would_not_help() {
 fn a_dropped_message_is_said_to_come_again_only_if_it_does() {
     type IsKind = fn(&Body) -> bool;
     let kinds: [(IsKind, &str); 3] = [
-        (
-            |body| matches!(body, Body::RequestVote(_)),
-            "A request for a vote is dropped. A candidate asks only once",
-        ),
-        (|body| matches!(body, Body::RequestVoteReply(_)), "The answer to a request for a vote is dropped."),
-        (|body| matches!(body, Body::AppendEntries(_)), "A message is dropped. A leader keeps sending"),
+        (|body| matches!(body, Body::RequestVote(_)), "A vote request is dropped. Candidates ask once"),
+        (|body| matches!(body, Body::RequestVoteReply(_)), "A voter’s answer is dropped."),
+        (|body| matches!(body, Body::AppendEntries(_)), "A message is dropped. A leader resends"),
     ];
     for (is_kind, words) in kinds {
         let find = |session: &PageSession| {

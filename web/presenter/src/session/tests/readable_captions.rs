@@ -1,0 +1,196 @@
+//! In Play, a caption stays until it can be read, and that does not make Play sluggish.
+//!
+//! `cargo test -p mini-raft-presenter readable_captions -- --nocapture` prints the shares and the times.
+
+use mini_raft_core::rng::Rng;
+use mini_raft_sim::servers::has_broken_link;
+
+use super::first_minute::after;
+use super::reader::{Reader, copies, has_commit, is_answered};
+use super::visitor::leader;
+use super::*;
+use crate::msg::Unit;
+use crate::stage_layout::split::small_side;
+use crate::test_support::random_runs::set;
+
+const CASES: u32 = 8;
+
+// The seconds that Play takes if it waits for no caption.
+const FIRST_COMMIT_S: f64 = 12.2;
+const ANSWER_S: f64 = 4.5;
+const ANSWER_AFTER_CRASH_S: f64 = 15.6;
+/// The factor by which the captions may prolong these.
+const DELAY_MAX: f64 = 1.25;
+
+/// Returns the share of the captions that stayed long enough, among those that left by themselves.
+fn readable_share(what: &str, readers: &[Reader]) -> f64 {
+    let captions = readers.iter().flat_map(|reader| &reader.captions);
+    let left: Vec<_> = captions.filter(|caption| caption.has_left).collect();
+    let readable = left.iter().filter(|caption| caption.is_readable()).count();
+    println!("{what}: {readable} of {} captions can be read", left.len());
+    readable as f64 / left.len() as f64
+}
+
+fn transcripts(readers: &[Reader]) -> String {
+    readers.iter().map(|reader| reader.transcript() + "\n").collect()
+}
+
+fn assert_all_readable(what: &str, readers: &[Reader]) {
+    assert!(readable_share(what, readers) == 1.0, "{}", transcripts(readers));
+}
+
+#[test]
+fn the_opening_can_be_read() {
+    let mut reader = Reader::of(after(0.0));
+    let seconds = reader.read_until(has_commit);
+    println!("the first commit: {seconds:.2} s");
+    reader.read_for(60.0 - seconds);
+    assert!(seconds <= DELAY_MAX * FIRST_COMMIT_S);
+    reader.assert_told(&["no leader", "asks for votes", "with a majority", "copies", "so it is final"]);
+    assert_all_readable("the first minute", &[reader]);
+}
+
+#[test]
+fn a_write_can_be_read() {
+    let mut readers = Vec::new();
+    let mut waits = Vec::new();
+    for case in 0..CASES {
+        let mut reader = Reader::new(case);
+        reader.act(set("city", "Oslo"));
+        waits.push(reader.read_until(is_answered));
+        reader.read_for(10.0);
+        reader.assert_told(&["You send", "copies city = Oslo", "commits city = Oslo"]);
+        readers.push(reader);
+    }
+    println!("the answer to a write: {waits:.2?} s");
+    assert_all_readable("a write", &readers);
+    assert!(waits.iter().all(|wait| *wait <= DELAY_MAX * ANSWER_S));
+}
+
+#[test]
+fn a_crash_and_a_restart_can_be_read() {
+    let mut readers = Vec::new();
+    for case in 0..CASES {
+        let mut reader = Reader::new(case);
+        let node = (leader(&reader.session) + case % 2) % 5;
+        reader.act(ClusterMsg::Crash(node));
+        reader.read_for(25.0);
+        reader.act(ClusterMsg::Restart(node));
+        reader.read_for(15.0);
+        reader.assert_told(&["has crashed", "restarts", "heartbeats restart"]);
+        readers.push(reader);
+    }
+    assert_all_readable("a crash and a restart", &readers);
+}
+
+#[test]
+fn a_write_whose_leader_crashes_can_be_read() {
+    let mut readers = Vec::new();
+    let mut waits = Vec::new();
+    for case in 0..CASES {
+        let mut reader = Reader::new(case);
+        reader.act(set("city", "Oslo"));
+        let least_copies = if case % 2 == 0 { 4 } else { 1 };
+        let before_crash = reader.read_until(|session| copies(session) >= least_copies);
+        reader.act(ClusterMsg::Crash(leader(&reader.session)));
+        waits.push(before_crash + reader.read_until(is_answered));
+        reader.read_for(10.0);
+        readers.push(reader);
+    }
+    println!("the answer to a write whose leader crashes: {waits:.2?} s");
+    assert_all_readable("a write whose leader crashes", &readers);
+    assert!(waits.iter().all(|wait| *wait <= DELAY_MAX * ANSWER_AFTER_CRASH_S), "{}", transcripts(&readers));
+}
+
+#[test]
+fn a_write_in_a_split_can_be_read() {
+    let mut readers = Vec::new();
+    for case in 0..CASES {
+        let mut reader = Reader::new(case);
+        reader.act(ClusterMsg::Partition(small_side(reader.session.world())));
+        reader.read_for(f64::from(case));
+        reader.act(set("city", "Oslo"));
+        reader.read_for(25.0);
+        reader.act(ClusterMsg::HealAll);
+        reader.read_for(20.0);
+        reader.assert_told(&["Your request waits", "The links heal", "steps down"]);
+        readers.push(reader);
+    }
+    assert_all_readable("a write in a split", &readers);
+}
+
+#[test]
+fn random_calm_play_can_be_read() {
+    let mut readers = Vec::new();
+    for case in 0..20 {
+        let mut rng = Rng::new(case.into());
+        let mut reader = Reader::new(case);
+        for _ in 0..12 {
+            reader.act(random_action(&reader.session, &mut rng));
+            reader.read_for(rng.between(6, 16) as f64);
+        }
+        readers.push(reader);
+    }
+    assert!(readable_share("random calm play", &readers) >= 0.98, "{}", transcripts(&readers));
+}
+
+#[test]
+fn play_never_freezes_and_a_click_is_told_at_once() {
+    let mut rng = Rng::new(1);
+    let mut reader = Reader::new(0);
+    for _ in 0..20 {
+        let node = rng.below(5) as u32;
+        for (action, words) in [(ClusterMsg::Crash(node), "crash"), (ClusterMsg::Restart(node), "restarts")] {
+            reader.act(action);
+            let caption = &reader.captions.last().expect("there is always one").text;
+            assert!(caption.contains(&format!("node-{node}")) && caption.contains(words), "{caption}");
+            for _ in 0..rng.between(1, 20) {
+                let before = reader.session.now();
+                reader.read_for(0.1);
+                // A message takes 75 ms, so even at this pace it arrives within four seconds.
+                assert!(reader.session.now() - before >= Micros(1_900));
+            }
+        }
+    }
+}
+
+#[test]
+fn only_play_at_its_own_pace_waits_for_the_caption() {
+    let choices: [Msg; 3] = [
+        PlaybackMsg::SetSpeed(0.1).into(),
+        Msg::SwitchView(PageView::Laboratory),
+        CourseMsg::Open(Unit::Lesson(3)).into(),
+    ];
+    for choice in choices {
+        let mut reader = Reader::of(after(0.0));
+        let mut without_caption = after(0.0);
+        for msg in [choice.clone(), PlaybackMsg::Play.into()] {
+            reader.session.update(msg.clone());
+            without_caption.update(msg);
+        }
+        for _ in 0..1_200 {
+            reader.frame();
+            without_caption.advance(FRAME_MS, || false);
+        }
+        assert!(reader.session.now() > Micros::ZERO);
+        assert_eq!(reader.session.now(), without_caption.now(), "{choice:?}");
+    }
+}
+
+/// Returns a request, a fault, or the repair of one.
+fn random_action(session: &PageSession, rng: &mut Rng) -> ClusterMsg {
+    let world = session.world();
+    let node = rng.below(5) as u32;
+    let crashed = world.machines().iter().find(|machine| machine.status() == Status::Crashed);
+    match (rng.below(10), crashed) {
+        (0..=2, _) => set("city", "Oslo"),
+        (3, _) => ClusterMsg::Request { op: Op::Get { key: "city".into() }, to: None, once: false },
+        (4..=6, Some(machine)) => ClusterMsg::Restart(machine.id().0),
+        (4 | 5, None) => ClusterMsg::Crash(node),
+        (6, None) => ClusterMsg::Crash(world.leader().map_or(node, |leader| leader.0)),
+        _ if has_broken_link(world) => ClusterMsg::HealAll,
+        (7, _) => ClusterMsg::CutBoth(node, (node + 1) % 5),
+        (8, _) => ClusterMsg::Isolate(node),
+        _ => ClusterMsg::Partition(small_side(world)),
+    }
+}
