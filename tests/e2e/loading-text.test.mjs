@@ -133,7 +133,8 @@ pageTest("The text and its links follow the visitor's language", FIRST, async (g
   assert.equal((await followLink(given)).url(), `${url}questions/zh-Hans/${QUESTION.id}.html`);
 });
 
-const SIDEWAYS_PHONE = { ...FIRST, viewport: { width: 640, height: 360 } };
+/** A small phone, below the bars of its browser. The text is too long for it. */
+const SIDEWAYS_PHONE = { ...FIRST, viewport: { width: 568, height: 232 } };
 
 pageTest("In a low window, the text leaves the progress in place, and the page begins at its top after scrolling", SIDEWAYS_PHONE, async ({ page, url }) => {
   await stopClock(page);
