@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { eventually, pageTest } from "./harness.mjs";
 import { card, pageIs } from "./lesson-actions.mjs";
-import { frame, holds, isInSight } from "./page-actions.mjs";
+import { becomes, choose, frame, holds, isInSight } from "./page-actions.mjs";
 
 const EMPTY = { open: false };
 
@@ -42,6 +42,23 @@ pageTest("An embedded run by hand scrolls its own moves, and not the page around
   await given.page.keyboard.press("Enter");
   await inner.locator(".node-menu :focus").waitFor();
   assert.equal(await scrolled(), 1300);
+});
+
+pageTest("Two frames with the same task keep their own runs over a reload", EMPTY, async ({ page, url }) => {
+  const body = `<!doctype html>${iframe(`${url}#lesson=2.5`, "", [1000, 700]).repeat(2)}`;
+  await page.route(`${url}blog`, (route) => route.fulfill({ contentType: "text/html", body }));
+  await page.goto(`${url}blog`);
+  const frames = page.mainFrame().childFrames();
+  const crashed = ["node-1", "node-2"];
+  for (const [index, inner] of frames.entries()) {
+    await choose(inner, crashed[index], "Crash");
+    await becomes(inner, crashed[index], { role: "down" });
+  }
+  for (const [index, inner] of frames.entries()) {
+    await Promise.all([page.waitForEvent("framenavigated"), inner.evaluate(() => location.reload())]);
+    await becomes(inner, crashed[index], { role: "down" });
+    assert.equal(await inner.locator('[data-node][data-role="down"]').count(), 1);
+  }
 });
 
 const SANDBOX = 'sandbox="allow-scripts allow-same-origin"';

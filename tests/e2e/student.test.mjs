@@ -195,20 +195,17 @@ pageTest("Back and Forward go through the chosen scenarios and lessons, as they 
   assert.equal(await entries(), first + 3);
 });
 
-pageTest("Back returns to a changed run after a restart and another seed, also after a reload", async ({ page }) => {
+pageTest("Undo returns to a changed run after a restart and another seed, also after a reload", async ({ page }) => {
   const entries = () => page.evaluate(() => history.length);
   const first = await entries();
-  await restart(page);
-  assert.equal(await entries(), first, "a run without changes needs no entry");
   await choose(page, "node-4", "Crash");
   for (const replace of [() => restart(page), () => restart(page, 7)]) {
     await replace();
     await page.getByText("The run that you changed is kept").first().waitFor();
-    assert.equal(await entries(), first + 1);
+    assert.equal(await entries(), first, "the new run has the same place");
     await page.reload();
     await page.locator('[data-node="node-4"]:not([data-role="down"])').waitFor();
-    await frame(page);
-    await page.goBack();
+    await page.getByRole("button", { name: "Undo" }).click();
     await becomes(page, "node-4", { role: "down" });
   }
 });

@@ -128,7 +128,7 @@ pageTest("Back and Forward between two views keep the work of both, also after a
   for (const node of ["node-2", "node-3", "node-4"]) await becomes(page, node, { role: "down" });
 });
 
-pageTest("Back never shows an old copy of a run that a link or Undo has kept", FIRST_VISIT, async ({ page }) => {
+pageTest("The history never shows an old copy of a run that a link or Undo has kept", FIRST_VISIT, async ({ page }) => {
   await pause(page);
   await page.evaluate(() => (location.hash = "#view=laboratory"));
   await viewIs(page, "laboratory");
@@ -139,10 +139,9 @@ pageTest("Back never shows an old copy of a run that a link or Undo has kept", F
   await page.getByRole("button", { name: "Start over" }).click();
   await page.getByRole("button", { name: "Undo" }).click();
   await choose(page, "node-3", "Crash");
-  await page.goBack();
-  await page.locator('[data-node="node-3"]:not([data-role="down"])').waitFor();
-  await page.goBack();
-  await becomes(page, "node-3", { role: "down" });
+  await page.goForward();
+  await viewIs(page, "laboratory");
+  for (const node of ["node-2", "node-3"]) await becomes(page, node, { role: "down" });
 });
 
 pageTest("A task goes on after Back and a reload", FIRST_VISIT, async ({ page }) => {
@@ -157,6 +156,20 @@ pageTest("A task goes on after Back and a reload", FIRST_VISIT, async ({ page })
   await learnHow.click();
   await pageIs(page, "task");
   await becomes(page, "node-1", { role: "down" });
+});
+
+pageTest("A task goes on when another page links to it again, and after Back to the earlier visit", { fragment: "#lesson=2.5" }, async ({ page, openPage }) => {
+  await choose(page, "node-1", "Crash");
+  await becomes(page, "node-1", { role: "down" });
+  await page.goto("about:blank");
+  await openPage("#lesson=2.5");
+  await becomes(page, "node-1", { role: "down" });
+  await choose(page, "node-2", "Crash");
+  await becomes(page, "node-2", { role: "down" });
+  await page.goBack();
+  await page.goBack();
+  await pageIs(page, "task");
+  await becomes(page, "node-2", { role: "down" });
 });
 
 pageTest("Forward returns to the laboratory's changes of a question's run", { fragment: "#lesson=2.2" }, async ({ page }) => {

@@ -9,13 +9,15 @@ use js_sys::{Date, Math};
 use leptos::prelude::{set_timeout, window_event_listener_untyped};
 use mini_raft_presenter::msg::Msg;
 use mini_raft_presenter::session::PageSession;
-use mini_raft_presenter::session::navigation::{self, Browser, HistoryId};
+use mini_raft_presenter::session::navigation::{self, BookmarkStorage, Browser, HistoryId};
 
 use crate::browser::{self, Connection, Storage};
 use crate::state::{Dispatcher, RunHandle};
 
 /// How long a change waits to be saved. Saving blocks the page, and a slider sends a message in every frame.
 const SAVE_DELAY: Duration = Duration::from_secs(1);
+/// How many numbers of places there are for each millisecond in which a page can start.
+const NUMBERS_PER_MS: u64 = 1_000_000;
 
 /// Keeps the session and the browser's history in step. The animation loop calls it in each frame.
 #[derive(Clone)]
@@ -67,7 +69,7 @@ impl Navigation {
     }
 
     /// Adds an entry if the session has begun to show something else.
-    pub(crate) fn follow_session(&self, session: &PageSession) {
+    pub(crate) fn follow_session(&self, session: &mut PageSession) {
         self.history.borrow_mut().follow_session(session);
     }
 
@@ -112,21 +114,17 @@ impl Browser for Tab {
         browser::replace_entry(id, link);
     }
 
-    fn allows_storage(&self) -> bool {
-        Storage::Tab.is_allowed()
+    fn storage(&self) -> Option<Box<dyn BookmarkStorage>> {
+        if Storage::Tab.is_allowed() { Some(Box::new(browser::TabBookmarks)) } else { None }
     }
 
-    /// The id sorts after earlier ones. The random part tells apart the frames of one tab.
-    fn new_bookmark_id(&mut self) -> String {
-        format!("{}-{}", Date::now() as u64, (Math::random() * 1e9) as u32)
+    /// The random part tells apart the frames that start in the same millisecond.
+    fn first_number(&mut self) -> u64 {
+        Date::now() as u64 * NUMBERS_PER_MS + (Math::random() * NUMBERS_PER_MS as f64) as u64
     }
 
-    fn store_bookmark(&mut self, id: &str, text: &str) -> bool {
-        browser::store_bookmark(id, text)
-    }
-
-    fn take_bookmark(&mut self, id: &str) -> Option<String> {
-        browser::take_bookmark(id)
+    fn is_frame(&self) -> bool {
+        browser::is_in_frame()
     }
 
     fn connect_msg(&self) -> Option<Msg> {

@@ -52,7 +52,7 @@ pub use self::message_log::fetch_message_log;
 pub use self::node::{Connection, ServingNode, SignInError, once_node_is_known, use_connection};
 pub use self::one_file::{is_saved_file, save_page};
 pub use self::storage::{Storage, is_storage_persistent, on_stored, persist_storage};
-pub use self::tab_storage::{store_bookmark, store_in_tab, take_bookmark};
+pub use self::tab_storage::{TabBookmarks, store_in_tab};
 pub use self::tooltip::{explain_terms, is_term_in_use};
 pub use self::viewport::{
     fold_height, is_in_answer_page, is_in_frame, page_scrolls, reveal, reveal_first, reveal_in, reveal_stage,

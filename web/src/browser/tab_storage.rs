@@ -1,30 +1,40 @@
-//! What the tab keeps over a reload: a bookmark for each run in its history, and the teacher's form. They share a few
-//! megabytes, so the bookmarks of the oldest entries make room.
+//! What the tab keeps over a reload: a bookmark for each place, and the teacher's form. They share a few megabytes, so
+//! the bookmarks of the oldest numbered places make room.
+
+use mini_raft_presenter::session::navigation::{BookmarkStorage, NUMBERED_PLACES_MAX};
 
 use super::Storage;
 
-/// How the names of bookmarks begin. The id follows, which sorts after the ids of earlier bookmarks.
+/// How the names of bookmarks begin. The id follows. Numbers sort by their age, and before the names of places.
 const BOOKMARK: &str = "bookmark.";
-/// Maximum number of bookmarks. Chrome and Firefox keep as many history entries.
-const BOOKMARKS_MAX: usize = 50;
 /// Maximum length of a value. Browsers give a tab about 5 MB, and some count two bytes for each character.
 const VALUE_BYTES_MAX: usize = 2_000_000;
 
-/// Takes the bookmark of a history entry out of the storage.
-pub fn take_bookmark(id: &str) -> Option<String> {
-    take(&format!("{BOOKMARK}{id}"))
-}
+/// The bookmarks in the tab's storage.
+pub struct TabBookmarks;
 
-/// Stores the bookmark of a history entry, in the manner of [`store_in_tab`].
-pub fn store_bookmark(id: &str, text: &str) -> bool {
-    let name = format!("{BOOKMARK}{id}");
-    if !store_in_tab(&name, text) {
-        return false;
+impl BookmarkStorage for TabBookmarks {
+    fn get(&self, id: &str) -> Option<String> {
+        Storage::Tab.get(&format!("{BOOKMARK}{id}"))
     }
-    for old in other_bookmarks(&name).iter().rev().skip(BOOKMARKS_MAX - 1) {
-        Storage::Tab.remove(old);
+
+    fn set(&self, id: &str, text: &str) -> bool {
+        let name = format!("{BOOKMARK}{id}");
+        if !store_in_tab(&name, text) {
+            return false;
+        }
+        let mut others = other_bookmarks(&name);
+        others.retain(|other| is_numbered(other));
+        let others_max = NUMBERED_PLACES_MAX - usize::from(is_numbered(&name));
+        for old in others.iter().rev().skip(others_max) {
+            Storage::Tab.remove(old);
+        }
+        true
     }
-    true
+
+    fn remove(&self, id: &str) {
+        Storage::Tab.remove(&format!("{BOOKMARK}{id}"));
+    }
 }
 
 /// Stores a value, and evicts old bookmarks if it needs their room. Returns false, and changes nothing, if the value does
@@ -56,6 +66,11 @@ fn other_bookmarks(name: &str) -> Vec<String> {
     names.retain(|other| other.starts_with(BOOKMARK) && other != name);
     names.sort_unstable();
     names
+}
+
+/// All places of a frame count as numbered, because their ids begin with the frame's number.
+fn is_numbered(name: &str) -> bool {
+    name[BOOKMARK.len()..].starts_with(|first: char| first.is_ascii_digit())
 }
 
 fn take(name: &str) -> Option<String> {

@@ -1,4 +1,6 @@
-//! Messages that start a scenario of the library, or the present one again.
+//! Messages that start a scenario of the library or the present one again, or return to a run.
+
+use super::{PageView, Place};
 
 /// A message that chooses the run on the screen.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -7,10 +9,12 @@ pub enum LibraryMsg {
     Restart { seed: u64 },
     /// Loads the scenario at this position of the library. Position 0 is free play.
     Load(usize),
-    /// Starts the scenario with which Play opens.
+    /// Replaces the run by a new one of the scenario with which Play opens.
     LoadPlayScenario,
-    /// Leaves another run for that scenario: as the user left it, if it is the previous run, or else from its start.
+    /// Goes to Play's own run. If that is on the screen with other settings, it starts again with the original ones.
     ReturnToPlayScenario,
-    /// Returns to the run that the user changed before another run replaced it.
-    ReturnToPrevious,
+    /// Returns to a place that the user has left.
+    ReturnTo { place: Place, view: PageView },
+    /// Brings back the run that the present one has replaced.
+    ReturnToReplaced,
 }

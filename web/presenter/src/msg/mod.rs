@@ -11,6 +11,7 @@ mod live;
 mod message_log;
 mod odds;
 mod page_view;
+mod place;
 mod playback;
 mod selection;
 mod settings;
@@ -30,6 +31,7 @@ pub use self::live::{ClusterReply, LiveMsg};
 pub use self::message_log::MessageLogMsg;
 pub use self::odds::OddsMsg;
 pub use self::page_view::{Embedding, PageView, Projector, Regions};
+pub use self::place::Place;
 pub use self::playback::{BreakCondition, Breakpoint, PlaybackMsg};
 pub use self::selection::{FieldName, Follow, NodeField, Selection, SelectionMsg};
 pub use self::settings::TypedSettings;
@@ -117,47 +119,6 @@ pub enum Msg {
     LanguageMissing,
     /// Passes on a part of the worker's output.
     WorkerOutput(String),
-}
-
-impl Msg {
-    /// Whether this message can replace the run on the screen at once, or open or leave a lesson.
-    pub fn may_replace_run(&self) -> bool {
-        match self {
-            Msg::Playback(msg) => matches!(msg, PlaybackMsg::StepKeyMoment(_)),
-            Msg::Branch(msg) => *msg == BranchMsg::Undo,
-            Msg::ByHand(msg) => matches!(msg, ByHandMsg::Begin | ByHandMsg::SwitchRule(_)),
-            Msg::Share(msg) => matches!(msg, ShareMsg::RunScript(_)),
-            Msg::Live(msg) => matches!(msg, LiveMsg::Connect { .. }),
-            Msg::Library(_)
-            | Msg::Course(_)
-            | Msg::Counterexample(_)
-            | Msg::OpenFile { .. }
-            | Msg::OpenScenario(_)
-            | Msg::OpenLink(_)
-            | Msg::SwitchView(_)
-            | Msg::ShowCourse
-            | Msg::ApplySettings(_) => true,
-            Msg::Selection(_)
-            | Msg::Cluster(_)
-            | Msg::View(_)
-            | Msg::MessageLog(_)
-            | Msg::Odds(_)
-            | Msg::MenuKey { .. }
-            | Msg::StageSize { .. }
-            | Msg::RefuseFile { .. }
-            | Msg::SetProjector(_)
-            | Msg::ToggleProjector
-            | Msg::SetEmbedding(_)
-            | Msg::ShowRegions(_)
-            | Msg::ShowExperiments(_)
-            | Msg::Warn(_)
-            | Msg::LeaveLanguage
-            | Msg::LanguageMissing
-            | Msg::DismissNotice => false,
-            // A search replaces the run only with its last part, which the message does not tell.
-            Msg::WorkerOutput(_) => false,
-        }
-    }
 }
 
 /// Lets a component send the message of a part without wrapping it.

@@ -68,9 +68,8 @@ impl Branching {
 /// Undoes the last action, and moves to where the user took it.
 fn undo(player: &mut Player) {
     player.notices.clear_refusal();
-    if player.undo_leaves_run() {
-        player.return_to_previous();
-    } else if change_past(player, Branches::undo) {
+    if change_past(player, Branches::undo) {
+        player.run.undo_count += 1;
         player.announcer.say(strings::UNDONE.to_string());
         player.announce_moment();
     } else {
@@ -81,6 +80,7 @@ fn undo(player: &mut Player) {
 fn redo(player: &mut Player) {
     player.notices.clear_refusal();
     if change_past(player, Branches::redo) {
+        player.run.undo_count = player.run.undo_count.saturating_sub(1);
         player.announcer.say(strings::REDONE.to_string());
         player.announce_moment();
     } else {

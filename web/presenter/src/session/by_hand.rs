@@ -8,22 +8,15 @@ use mini_raft_course::attempt::Action;
 use mini_raft_course::moves::by_hand::{END_WAITING, GAP, let_it_run, resume};
 use mini_raft_course::moves::made::{Made, is_main};
 use mini_raft_course::moves::{Move, Refusal, SmallMove, unanswered_client};
-use mini_raft_course::typed_logs::TypedLogs;
 use mini_raft_course::what_if::ballot::ballot;
 
 use super::cluster::commands;
 use super::{NoticeView, PageSession, Tone};
 use crate::cluster_view::menu::{MenuItem, MenuView};
 use crate::i18n::{Phrase, in_english};
-use crate::msg::{
-    BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Direction, LibraryMsg, Msg, PlaybackMsg, Selection,
-};
-use crate::text::branches::{REPLACED_BY_LECTURE, RETURN};
+use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Direction, Msg, PlaybackMsg, Selection};
 use crate::text::by_hand;
 use crate::text::refusal::of_command;
-
-/// The logs with which Figure 8 begins.
-const EQUAL_LOGS: &str = "1/1/1/1/1";
 
 /// Why a move was not made. It is put into words only when it is shown, because the language may change meanwhile.
 pub(super) enum Refused {
@@ -46,7 +39,7 @@ impl PageSession {
     /// Begins a run by hand, makes a move in it, goes to one, or lets it run by itself.
     pub(super) fn update_by_hand(&mut self, msg: ByHandMsg) {
         match msg {
-            // A lecture that was let run goes on by hand from here. Any other run is replaced by a new lecture.
+            // A lecture that was let run goes on by hand from here. Any other run is left for the lecture.
             ByHandMsg::Begin if self.run().began_by_hand && !self.run().is_by_hand() => {
                 if self.run().has_time_for_moves() {
                     self.make_move(|_| Ok(resume()));
@@ -54,7 +47,7 @@ impl PageSession {
                     self.player.notices.refuse(by_hand::TOO_LATE.get());
                 }
             }
-            ByHandMsg::Begin => self.begin_lecture(),
+            ByHandMsg::Begin => self.go_to_lecture(),
             ByHandMsg::GoTo(count) => self.go_to_move(count),
             ByHandMsg::Make(_) | ByHandMsg::SwitchRule(_) | ByHandMsg::LetItRun
                 if !self.run().is_by_hand() => {}
@@ -73,36 +66,6 @@ impl PageSession {
                 Ok(commands)
             }),
         }
-    }
-
-    /// Replaces the run by a lecture with equal logs, and offers the way back.
-    fn begin_lecture(&mut self) {
-        let scenario = TypedLogs::from_link(EQUAL_LOGS).ok().and_then(|logs| logs.by_hand());
-        let scenario = scenario.expect("equal logs can exist");
-        let run = self.run();
-        // The player keeps a changed run, and a link above the logs leads to Play's own scenario.
-        let has_way_back = run.was_changed() || self.shows_first_example() || run.scenario == scenario;
-        let way_back = (!has_way_back && !run.is_recording()).then(|| self.msgs_to_reopen());
-        self.open_scenario(scenario);
-        if let Some(msgs) = way_back {
-            let notice = NoticeView::short(Tone::Plain, REPLACED_BY_LECTURE.get());
-            self.player.notices.show(notice.offering(RETURN.to_string(), msgs));
-        }
-    }
-
-    /// Returns the messages that open the present moment again, in a run that the user has not changed.
-    fn msgs_to_reopen(&self) -> Vec<Msg> {
-        let run = self.run();
-        let open = match run.library_index {
-            Some(position) => LibraryMsg::Load(position).into(),
-            None => Msg::OpenScenario(Box::new(run.scenario.clone())),
-        };
-        let mut msgs = vec![open, Msg::SwitchView(self.view())];
-        if run.seed != run.scenario.setup.seed {
-            msgs.push(LibraryMsg::Restart { seed: run.seed }.into());
-        }
-        msgs.push(PlaybackMsg::RunTo { at_us: run.now().0 }.into());
-        msgs
     }
 
     /// In a run by hand, the controls of playback go move by move: Page Down plays the next move, and Undo takes one back.

@@ -7,6 +7,7 @@ use mini_raft_course::parts::{Part, Parts};
 use mini_raft_sim::scenario_reader::Action;
 
 use super::open::go_to_linked_moment;
+use super::player::Destination;
 use super::speed::{SPEED_DEFAULT, speed_between};
 use super::{PageSession, Tone};
 use crate::links::fragment::Fragment;
@@ -105,10 +106,14 @@ impl PageSession {
             return Ok(());
         }
         let entry = entries().find(|entry| entry.id == id).ok_or("there is no such question")?;
-        self.course.leave();
+        // *Show it again* stays at its place, so that it adds no entry to the history.
+        let is_repeated = self.faq_entry().is_some_and(|shown| shown.id == id)
+            && link.moment.is_none()
+            && !self.run().is_touched;
+        let destination = if is_repeated { Destination::Replacement } else { Destination::NewPlace };
         let player = &mut self.player;
         let (from, key_moment) = entry.span();
-        player.load(entry.scenario(), None);
+        player.load_at(destination, entry.scenario(), None);
         if from < key_moment {
             let captions = entry.run.as_ref().map_or(0, |run| run.story.len() + 1);
             let length = captions.max(USUAL_CAPTIONS) as f64 / USUAL_CAPTIONS as f64;

@@ -3,10 +3,11 @@
 use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_core::time::Micros;
 
-use super::play_scenario;
 use super::player::Player;
 use super::run::ActiveRun;
-use crate::msg::LibraryMsg;
+use super::{NoticeView, PageSession, Tone, play_scenario};
+use crate::msg::{Direction, LibraryMsg, Place};
+use crate::text::share::BOOKMARK_LOST;
 
 /// The scenarios that come with the page. The first one is free play.
 pub struct Library {
@@ -32,39 +33,59 @@ impl Library {
         (self.scenarios.iter().chain(opened).collect(), self.position_of(run))
     }
 
-    /// Starts a scenario, or returns to the previous run. A recording cannot start again, so it is rewound.
-    pub(super) fn update(&self, msg: LibraryMsg, player: &mut Player) {
-        match msg {
-            LibraryMsg::Restart { .. } if player.run.is_recording() => player.seek(Micros::ZERO),
-            LibraryMsg::Restart { seed } => player.restart(seed),
-            LibraryMsg::Load(position) => self.load(position, player),
-            LibraryMsg::ReturnToPlayScenario
-                if !play_scenario::is_first_example(&player.run.scenario)
-                    && player
-                        .previous_run()
-                        .is_some_and(|run| play_scenario::is_first_example(&run.scenario)) =>
-            {
-                player.return_to_previous();
-            }
-            LibraryMsg::LoadPlayScenario | LibraryMsg::ReturnToPlayScenario => {
-                player.load(play_scenario::new(), None)
-            }
-            LibraryMsg::ReturnToPrevious => player.return_to_previous(),
-        }
-    }
-
     /// Starts the scenario at this position of the menu, with its own seed.
     pub(super) fn load(&self, position: usize, player: &mut Player) {
-        if position == self.position_of(&player.run) && player.run.is_recording() {
-            player.seek(Micros::ZERO);
-        } else if position == self.position_of(&player.run) {
-            player.restart(player.run.scenario.setup.seed);
-        } else if let Some(scenario) = self.scenarios.get(position) {
+        if let Some(scenario) = self.scenarios.get(position) {
             player.load(scenario.clone(), Some(position));
+        } else if position == self.position_of(&player.run) {
+            restart(player.run.scenario.setup.seed, player);
         }
     }
 
     fn position_of(&self, run: &ActiveRun) -> usize {
         run.library_index.unwrap_or(self.scenarios.len())
+    }
+}
+
+impl PageSession {
+    pub(super) fn update_library(&mut self, msg: LibraryMsg) {
+        let is_at_play = *self.place() == Place::Play;
+        let player = &mut self.player;
+        match msg {
+            LibraryMsg::Restart { seed } if seed == player.run.seed && self.course.owns(&player.run) => {
+                self.course.start_over(player);
+            }
+            LibraryMsg::Restart { seed } => restart(seed, player),
+            LibraryMsg::Load(position) => {
+                self.library.load(position, player);
+                self.course.offer_way_back(&mut player.run);
+            }
+            LibraryMsg::ReturnToPlayScenario
+                if !is_at_play || play_scenario::is_first_example(&player.run.scenario) =>
+            {
+                self.go_to_play(self.view());
+            }
+            LibraryMsg::LoadPlayScenario | LibraryMsg::ReturnToPlayScenario => {
+                self.player.load_at(self.player.destination_of_restart(), play_scenario::new(), None);
+            }
+            LibraryMsg::ReturnTo { place, view } => {
+                if self.go(&place, view) {
+                    self.player.set_playing(false);
+                    self.player.announce_moment();
+                } else {
+                    self.player.notices.show(NoticeView::short(Tone::Bad, BOOKMARK_LOST.get()));
+                }
+            }
+            LibraryMsg::ReturnToReplaced => self.show_replaced_run(Direction::Previous),
+        }
+    }
+}
+
+/// A recording cannot start again, so it is rewound.
+fn restart(seed: u64, player: &mut Player) {
+    if player.run.is_recording() {
+        player.seek(Micros::ZERO);
+    } else {
+        player.restart(seed);
     }
 }

@@ -4,7 +4,8 @@
 //! which moves the run through the [`Player`]. The session then passes the player's changes on to the other parts.
 //!
 //! What concerns several parts is here, in `cluster` (faults and requests), `by_hand` (moves), `open` (files and links),
-//! `navigation` and `bookmark` (reload and Back), `views` (Play, Learn and the laboratory), `screen` (what is shown), `faq` (common
+//! `go` (from place to place), `replaced_runs` (Undo after *Start over*), `navigation` (reload and Back),
+//! `views` (Play, Learn and the laboratory), `screen` (what is shown), `faq` (common
 //! questions) and `queries` (what panels ask).
 
 mod bookmark;
@@ -15,6 +16,7 @@ pub mod counterexample;
 mod course;
 mod faq;
 mod faq_story;
+mod go;
 mod lecture_rules;
 mod library;
 mod live;
@@ -23,12 +25,15 @@ mod look_back;
 mod message_log;
 pub mod navigation;
 pub mod odds;
+mod old_bookmarks;
 mod open;
 mod outbox;
+mod places;
 mod play_scenario;
 mod player;
 mod queries;
 mod recording;
+mod replaced_runs;
 mod run;
 mod screen;
 mod selection;
@@ -42,7 +47,6 @@ mod views;
 
 use mini_raft_course::moves::by_hand::is_for_moves;
 
-pub use self::bookmark::{Bookmark, Subject};
 use self::branches::Branching;
 use self::counterexample::Outcome;
 pub use self::counterexample::{Case, Counterexamples, Search};
@@ -70,8 +74,8 @@ use self::settings::settings_view;
 pub use self::share::{PageFile, ShareView};
 pub use self::view_options::ViewOptions;
 use crate::msg::{
-    Comparison, CourseMsg, Direction, Embedding, Follow, LibraryMsg, LiveMsg, Msg, OddsMsg, PageView,
-    PlaybackMsg, Projector, Regions, Selection, SelectionMsg,
+    Comparison, CourseMsg, Direction, Embedding, Follow, LiveMsg, Msg, OddsMsg, PageView, PlaybackMsg,
+    Projector, Regions, Selection, SelectionMsg,
 };
 use crate::stage_layout::geometry::VisitorSeat;
 use crate::text;
@@ -108,7 +112,6 @@ pub struct PageSession {
     branching: Branching,
     refused_move: Option<by_hand::Refused>,
     story: Story,
-    /// The view that the page shows while no lesson is open.
     chosen_view: PageView,
     projector: Projector,
     embedding: Embedding,
@@ -151,6 +154,7 @@ impl PageSession {
     pub fn update(&mut self, msg: impl Into<Msg>) {
         use PlaybackMsg::{Play, SkipAhead, StepBack, StepForward, TogglePlay};
         let msg = msg.into();
+        let view = self.view();
         self.player.revision += 1;
         // A watched cluster sends messages all the time. They must not prolong the time for which a refusal is shown.
         if !matches!(msg, Msg::Live(LiveMsg::Lines(_) | LiveMsg::Reply(_)) | Msg::StageSize { .. }) {
@@ -175,7 +179,7 @@ impl PageSession {
         }
         self.propagate();
         self.leave_key_moment_to_caption();
-        self.player.announce_previous_run();
+        self.announce_kept_run(view);
     }
 
     /// Advances the run by this much real time at the current speed. Stops early when `out_of_time` returns true, and
@@ -253,39 +257,32 @@ impl PageSession {
         self.loader.is_reading() || self.log_loader.is_loading()
     }
 
-    /// Whether another run can take the place of one that must be saved, without a message of the user: at the end of
-    /// a file or a search, or when a lesson turns its page.
-    fn may_replace_run_by_itself(&self) -> bool {
-        let may_turn_page = self.shows_lesson() && self.player.is_playing();
-        self.is_reading()
-            || self.counterexamples.is_searching()
-            || (may_turn_page && self.run().is_changed_outside_learn)
-    }
-
     /// Continues to read a recording or a message log until `out_of_time` returns true. Shows it once it is complete.
     pub fn read_recording(&mut self, mut out_of_time: impl FnMut() -> bool) {
+        let view = self.view();
         self.loader.read(&mut self.player, &mut out_of_time);
         if self.log_loader.advance(&mut self.player, out_of_time) {
             self.switch_view(PageView::Laboratory);
             self.propagate();
             self.show_first_finding();
-            self.player.announce_previous_run();
         }
         self.propagate();
+        self.announce_kept_run(view);
     }
 
-    /// Handles a message that is allowed, and notes if it changes a lesson's run in another view.
+    /// Handles a message that is allowed, and notes if it changes the run. A lesson makes its own steps while the run
+    /// plays, so they do not count.
     fn handle(&mut self, msg: Msg) {
-        let run = self.run();
-        let is_outside_learn = self.course.left_lesson_of(run).is_some();
-        let before = is_outside_learn.then(|| (run.id(), run.timeline().journal().to_vec()));
-        let is_handled = self.steer_message_log(&msg) || self.steer_by_hand(&msg);
+        let run_id = self.run().id();
+        let journal = self.run().timeline().journal().to_vec();
+        let is_handled =
+            self.steer_message_log(&msg) || self.steer_between_runs(&msg) || self.steer_by_hand(&msg);
         if !is_handled {
             self.route(msg);
         }
         let run = &mut self.player.run;
-        if before.is_some_and(|(id, journal)| id == run.id() && journal != run.timeline().journal()) {
-            run.is_changed_outside_learn = true;
+        if run.id() == run_id && run.timeline().journal() != journal {
+            run.is_touched = true;
         }
     }
 
@@ -301,9 +298,6 @@ impl PageSession {
                 self.course.update(msg, player, outbox);
             }
             Msg::Playback(PlaybackMsg::StepKeyMoment(direction)) if tells_story => self.step_story(direction),
-            Msg::Library(LibraryMsg::Restart { seed }) if shows_lesson && seed == player.run.seed => {
-                self.course.update(CourseMsg::StartOver, player, outbox);
-            }
             Msg::Playback(PlaybackMsg::StepKeyMoment(direction)) if !player.has_key_moments(direction) => {
                 self.selection.step_to_turning_point(direction, player);
             }
@@ -329,11 +323,12 @@ impl PageSession {
             }
             Msg::Branch(msg) => self.branching.update(msg, player),
             Msg::ByHand(msg) => self.update_by_hand(msg),
-            Msg::Library(msg) => {
-                self.library.update(msg, player);
-                self.reopen_lesson_of_run();
-            }
+            Msg::Library(msg) => self.update_library(msg),
             Msg::View(msg) => self.view_options.update(msg, &player.run),
+            Msg::Course(msg @ CourseMsg::Open(_)) => {
+                self.course.update(msg, player, outbox);
+                self.chosen_view = PageView::Learn;
+            }
             Msg::Course(msg) => self.course.update(msg, player, outbox),
             Msg::Counterexample(msg) => {
                 let outcome = self.counterexamples.update(msg, player, outbox);
@@ -346,7 +341,10 @@ impl PageSession {
                 }
                 self.odds.update(msg, player, self.selection.current(), outbox);
             }
-            Msg::Share(msg) => self.share.update(msg, player, &self.library, &self.counterexamples, outbox),
+            Msg::Share(msg) => {
+                self.share.update(msg, player, &self.library, outbox);
+                self.course.offer_way_back(&mut player.run);
+            }
             Msg::Live(msg @ LiveMsg::Connect { .. }) => {
                 self.live.update(msg, player, outbox);
                 self.switch_view(PageView::Laboratory);
@@ -406,13 +404,13 @@ impl PageSession {
 
     /// Tells the other parts what the player has done.
     fn propagate(&mut self) {
+        self.course.follow_place(self.chosen_view, &mut self.player);
         if self.projector == Projector::Suspended && self.view() != PageView::Laboratory {
             self.projector = Projector::On;
         }
         let changes = self.player.take_changes();
         // Drop the state of the previous run, and stop loading any file that would replace the new one.
         if changes.new_run {
-            self.course.on_new_run(&self.player);
             self.view_options.on_new_run(&self.player.run);
             self.live.on_new_run(&self.player.run);
             self.odds.on_new_run(&mut self.outbox);

@@ -1,13 +1,11 @@
-//! Reload, Back and Forward. Each scenario or lesson that the user opens gets an entry in the browser's history, and
-//! so does each switch of the view and each run that replaces a changed one. The tab's storage keeps a [`Bookmark`] for
-//! each run. The entries of two views of one run share it, so Back changes the view and keeps the work.
-//!
-//! The entry itself holds only an id: when the page hears of Back, it can no longer write to the entry that was left.
+//! Reload, Back and Forward. An entry of the browser's history names a place and a view. A change of either adds an
+//! entry, except for the next screen of a lesson.
 
-use super::bookmark::{Bookmark, Subject};
+use super::places::Places;
+pub use super::places::{BookmarkStorage, NUMBERED_PLACES_MAX};
 use super::{PageSession, Tone};
 use crate::links::fragment;
-use crate::msg::{Msg, PageView};
+use crate::msg::{Msg, PageView, Place};
 use crate::text;
 
 /// What [`Navigation`] needs of a browser's tab: its history, and its storage.
@@ -23,14 +21,11 @@ pub trait Browser {
     /// Replaces the current entry by one with this link.
     fn replace_entry(&mut self, id: &HistoryId, link: &str);
 
-    /// Whether the page may use the storage.
-    fn allows_storage(&self) -> bool;
-    /// Returns an id that no bookmark of the tab has.
-    fn new_bookmark_id(&mut self) -> String;
-    /// Stores a bookmark. Returns false if there is no room for it.
-    fn store_bookmark(&mut self, id: &str, text: &str) -> bool;
-    /// Takes a bookmark out of the storage.
-    fn take_bookmark(&mut self, id: &str) -> Option<String>;
+    /// `None` if the page may not use the storage.
+    fn storage(&self) -> Option<Box<dyn BookmarkStorage>>;
+    /// Returns a number after which no other page or frame of the tab counts its places. Later pages get greater ones.
+    fn first_number(&mut self) -> u64;
+    fn is_frame(&self) -> bool;
 
     /// The message that watches the cluster of the node that serves the page, if a node does.
     fn connect_msg(&self) -> Option<Msg>;
@@ -42,17 +37,10 @@ pub trait Browser {
 /// What a history entry holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HistoryId {
-    /// The id of the run's bookmark. The entries of all views of a run share it.
+    /// The id of the place, which is that of its bookmark.
     pub bookmark: String,
-    /// The view in which the entry shows that run. `None` in an entry of an earlier version.
+    /// The view in which the entry shows that place. `None` in an entry of an earlier version.
     pub view: Option<PageView>,
-}
-
-impl HistoryId {
-    /// Returns the id of an entry that shows the same run in this view.
-    fn in_view(&self, view: PageView) -> HistoryId {
-        HistoryId { bookmark: self.bookmark.clone(), view: Some(view) }
-    }
 }
 
 /// Keeps the session and the browser's history in step.
@@ -60,288 +48,216 @@ pub struct Navigation<B> {
     pub(super) browser: B,
     /// The entry that the session shows. `None` before the first frame.
     entry: Option<Entry>,
-    /// The entry that has shown the run which the session keeps for the user to return to.
-    kept: Option<Entry>,
+    /// Whether the session has had messages since its run was saved.
+    has_changes: bool,
+    /// The place for whose bookmark the storage has had no room. The user is told only once.
+    refused_place: Option<Place>,
 }
 
 struct Entry {
     id: HistoryId,
-    subject: Subject,
-    has_run_of_lesson: bool,
-    /// The session's run when `subject` was last compared.
-    run_id: u64,
-    /// Whether the entry's link has not opened its run: it is wrong, or it needs more time. A reload then tries the link
-    /// again, and the next run takes the entry over.
-    is_pending: bool,
-    /// Whether the session has had messages since the bookmark was saved.
-    has_changes: bool,
-    /// Whether the storage has refused the last bookmark. The user is told only once.
-    is_refused: bool,
-    /// Whether the user has switched to another view, which needs an entry of its own.
-    has_switched_view: bool,
+    place: Place,
+    /// Whether the run was touched when the page came to this entry.
+    was_touched: bool,
+    progress: LinkProgress,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LinkProgress {
+    /// The entry shows what it stands for.
+    Done,
+    /// Its link is wrong, or needs more time. The entry then names an empty place, so that a reload tries the link
+    /// again, and the next place takes the entry over.
+    Pending,
 }
 
 impl<B: Browser> Navigation<B> {
     pub fn new(browser: B) -> Navigation<B> {
-        Navigation { browser, entry: None, kept: None }
+        Navigation { browser, entry: None, has_changes: false, refused_place: None }
     }
 
-    /// Shows what belongs to the browser's current entry, if that has changed: its bookmark, or else its link.
+    /// Shows what belongs to the browser's current entry, if that has changed: its place, or else its link.
     /// Returns whether the page has left another entry for it.
     pub fn follow_browser(&mut self, session: &mut PageSession) -> bool {
         let id = self.browser.entry_id();
-        let left = self.entry.as_ref().map(|entry| entry.id.clone());
-        if left.is_some() && left == id {
+        let is_first_frame = self.entry.is_none();
+        if is_first_frame {
+            self.connect_storage(id.as_ref(), session);
+        } else if session.player.places.is_changed_elsewhere(&session.run().place) {
+            // The page has returned from the browser's cache with an outdated run.
+            session.player.run.place = Place::Unnamed;
+        } else if self.entry.as_ref().map(|entry| &entry.id) == id.as_ref() && !self.names_other_step(session)
+        {
             return false;
         }
-        // The session still shows the entry that the user has left, and may return to.
-        self.save(session);
         // The page gives an id to each entry that it shows, so an entry without one is new.
-        match id {
-            Some(id) => self.return_to_entry(id, left.as_ref(), session),
-            None => self.open_new_entry(left.as_ref(), session),
+        let progress = match id {
+            Some(id) => self.return_to_entry(&id, session),
+            None => self.open_link(session),
+        };
+        if self.browser.prefers_reduced_motion() {
+            session.wait_for_play();
         }
-        left.is_some()
+        let id = self.enter(session, progress);
+        self.browser.name_entry(&id);
+        !is_first_frame
     }
 
-    /// Passes the messages of a frame to the session, and saves the run before it can be replaced. Other changes wait
-    /// for [`Navigation::save_changes`].
+    /// Passes the messages of a frame to the session. Their changes wait for [`Navigation::save_changes`].
     pub fn update_session(&mut self, session: &mut PageSession, msgs: Vec<Msg>) {
         for msg in msgs {
-            if msg.may_replace_run() {
-                self.save(session);
-            }
-            if let Some(entry) = &mut self.entry {
-                entry.note(&msg, session);
-            }
+            self.has_changes |= !matches!(msg, Msg::WorkerOutput(_));
             session.update(msg);
-            if session.may_replace_run_by_itself() {
-                self.save_changes(session);
-            }
+            // On a slow device, one frame can pass through several places.
+            self.follow_session(session);
         }
     }
 
-    /// Adds an entry if the session has begun to show another scenario or lesson, has left a lesson, or has replaced a run
-    /// that the user changed, or if the user has switched the view.
-    pub fn follow_session(&mut self, session: &PageSession) {
-        let Some(entry) = &mut self.entry else { return };
-        let run_id = session.run().id();
-        let view = session.view();
-        // A run has one bookmark, also if the user returns to it. Otherwise, Back would show an old copy of it. But a
-        // lesson may have given the run up meanwhile, and its entries need the lesson in their bookmark.
-        let returned =
-            self.kept.take_if(|kept| kept.run_id == run_id).filter(|kept| !kept.has_lost_lesson(session));
-        if returned.is_none() && !entry.is_left(session) {
-            entry.run_id = run_id;
-            if entry.id.view != Some(view) {
-                entry.id = entry.id.in_view(view);
-                self.browser.name_entry(&entry.id);
-            }
+    /// Adds an entry if the session shows another place or view.
+    pub fn follow_session(&mut self, session: &mut PageSession) {
+        let Some(entry) = &self.entry else { return };
+        let is_pending = entry.progress == LinkProgress::Pending;
+        let is_same_view = entry.id.view == Some(session.view());
+        let is_taken_over = is_pending && session.run().is_touched && !entry.was_touched;
+        if is_same_view && entry.place == *session.place() && !is_taken_over {
             return;
         }
-        let was_pending = entry.is_pending;
-        let is_cluster = session.live.is_watched() || entry.subject == Subject::Cluster;
-        let id = match returned {
-            Some(kept) => kept.id.in_view(view),
-            None if entry.run_id == run_id && !is_cluster => entry.id.in_view(view),
-            None => self.new_id(view),
-        };
-        // A pending entry has no run of its own for Back to return to, so it is reused.
-        if was_pending {
-            self.browser.replace_entry(&id, &Subject::link(session));
+        let is_next_screen = is_same_view && entry.place.is_in_same_series(session.place());
+        let id = self.enter(session, LinkProgress::Done);
+        if is_pending || is_next_screen {
+            self.browser.replace_entry(&id, &session.link_to_place());
         } else {
-            self.browser.push_entry(&id, &Subject::link(session));
+            self.browser.push_entry(&id, &session.link_to_place());
         }
-        self.enter(id, session, false);
     }
 
-    /// Stores the bookmark of the entry that the session shows, and warns once if the storage refuses it.
-    ///
-    /// A pending entry, whose link has not opened its run, gets no bookmark, so that a reload tries the link again.
-    /// That ends as soon as the user has changed the run on the screen.
-    pub fn save(&mut self, session: &PageSession) {
-        let Some(entry) = &mut self.entry else { return };
-        entry.has_changes = false;
-        // An earlier message of this frame may have put something else on the screen, which has no entry yet.
-        if !entry.is_shown(session) {
-            return;
-        }
-        if session.run().branches().can_undo() || session.run().was_changed() {
-            entry.is_pending = false;
-        }
-        if entry.is_pending || !self.browser.allows_storage() {
-            return;
-        }
-        let bookmark = serde_json::to_string(&Bookmark::of(session)).unwrap_or_default();
-        let is_refused = !self.browser.store_bookmark(&entry.id.bookmark, &bookmark);
-        if is_refused && !entry.is_refused {
+    /// Stores the run on the screen, and warns once if the storage has no room for it.
+    pub fn save(&mut self, session: &mut PageSession) {
+        self.has_changes = false;
+        session.save();
+        let place = &session.run().place;
+        let refused_place = session.player.places.is_refused(place).then(|| place.clone());
+        if refused_place.is_some() && refused_place != self.refused_place {
             self.browser.send(Msg::Warn(text::share::BOOKMARK_TOO_LARGE));
         }
-        entry.is_refused = is_refused;
+        self.refused_place = refused_place;
     }
 
-    /// Whether the session has had messages since its bookmark was saved.
+    /// Whether the session has had messages since its run was saved.
     pub fn has_changes(&self) -> bool {
-        self.entry.as_ref().is_some_and(|entry| entry.has_changes)
+        self.has_changes
     }
 
-    pub fn save_changes(&mut self, session: &PageSession) {
-        if self.has_changes() {
+    pub fn save_changes(&mut self, session: &mut PageSession) {
+        if self.has_changes {
             self.save(session);
         }
     }
 
-    fn open_new_entry(&mut self, left: Option<&HistoryId>, session: &mut PageSession) {
-        let run_id = session.run().id();
-        let is_pending = self.open_link(session);
-        // A link such as `#view=play` keeps the run.
-        let id = match left {
-            Some(left) if !is_pending && session.run().id() == run_id => left.in_view(session.view()),
-            _ => self.new_id(session.view()),
+    fn connect_storage(&mut self, id: Option<&HistoryId>, session: &mut PageSession) {
+        let mut places = Places::in_tab(self.browser.storage(), self.browser.first_number());
+        if self.browser.is_frame() {
+            places.keep_apart(id.map(|id| id.bookmark.as_str()));
+        }
+        session.player.places = places;
+        // The run with which the page starts must not overwrite what the tab has kept.
+        session.player.run.place = Place::Unnamed;
+    }
+
+    fn return_to_entry(&mut self, id: &HistoryId, session: &mut PageSession) -> LinkProgress {
+        let progress = match self.go_to_entry(id, session) {
+            Some(progress) => progress,
+            None => self.reopen_link(id, session),
         };
-        self.browser.name_entry(&id);
-        self.respect_reduced_motion(session);
-        self.enter(id, session, is_pending);
+        if progress == LinkProgress::Done && self.names_other_step(session) {
+            self.open_link(session);
+        }
+        progress
     }
 
-    fn return_to_entry(&mut self, mut id: HistoryId, left: Option<&HistoryId>, session: &mut PageSession) {
-        let is_same_run = left.is_some_and(|left| left.bookmark == id.bookmark);
-        let mut is_pending = false;
-        if !is_same_run && !self.restore(&id, session) {
-            // Back or Forward has led to an entry with neither a bookmark nor a link, so it shows what the plain
-            // address does.
-            if left.is_some() && fragment::parse(&self.browser.fragment()).is_none() {
-                session.load_first_scenario();
-            }
-            is_pending = self.open_link(session);
-            // A visited entry should have had a bookmark, unless the browser forbids storage.
-            if !is_pending && self.browser.allows_storage() {
-                session.update(Msg::Warn(text::share::BOOKMARK_LOST));
-            }
+    /// Shows the place of an entry. Returns `None` if its run is lost.
+    fn go_to_entry(&self, id: &HistoryId, session: &mut PageSession) -> Option<LinkProgress> {
+        match session.player.places.place_of(&id.bookmark) {
+            Some(place) => self.go_to_place(&place, id.view?, session),
+            None => self.go_to_old_entry(id, session),
         }
-        if let Some(view) = id.view
-            && view != session.view()
-        {
-            self.enter(id.clone(), session, is_pending);
-            let run_id = session.run().id();
-            session.update(Msg::SwitchView(view));
-            // In Learn, a question shows its own run again. The entries of the other views keep the changed one.
-            if session.run().id() != run_id {
-                id = self.new_id(view);
-                self.browser.name_entry(&id);
-            }
-        }
-        self.respect_reduced_motion(session);
-        self.enter(id, session, is_pending);
     }
 
-    /// Returns the id of an entry with a bookmark of its own.
-    fn new_id(&mut self, view: PageView) -> HistoryId {
-        HistoryId { bookmark: self.browser.new_bookmark_id(), view: Some(view) }
+    /// Shows an entry of an earlier version. Its bookmark is out of the storage meanwhile, in case it stops the page.
+    fn go_to_old_entry(&self, id: &HistoryId, session: &mut PageSession) -> Option<LinkProgress> {
+        let storage = self.browser.storage()?;
+        let text = storage.get(&id.bookmark)?;
+        storage.remove(&id.bookmark);
+        let (place, stored_view) = session.adopt_old_bookmark(&text)?;
+        let progress = self.go_to_place(&place, id.view.unwrap_or(stored_view), session)?;
+        // The entry of another view may share it.
+        storage.set(&id.bookmark, &text);
+        Some(progress)
     }
 
-    /// Makes the history entry with this id the one that the session shows, and saves its bookmark. `is_pending` says
-    /// that its link has not opened its run.
-    fn enter(&mut self, id: HistoryId, session: &PageSession, is_pending: bool) {
-        let left = self.entry.replace(Entry {
-            id,
-            subject: Subject::of(session),
-            has_run_of_lesson: session.has_run_of_lesson(),
-            run_id: session.run().id(),
-            is_pending,
-            has_changes: false,
-            is_refused: false,
-            has_switched_view: false,
-        });
-        if let Some(left) = left.filter(|left| left.is_kept(session)) {
-            self.kept = Some(left);
-        }
-        self.save(session);
-    }
-
-    /// Shows an entry's bookmark, and returns whether that has worked. For a real cluster, the page connects again.
-    fn restore(&mut self, id: &HistoryId, session: &mut PageSession) -> bool {
-        // The bookmark leaves the storage. If restoring it stops the page, the next reload then starts without it.
-        let text = self.browser.take_bookmark(&id.bookmark).unwrap_or_default();
-        let Ok(bookmark) = serde_json::from_str::<Bookmark>(&text) else { return false };
-        if !matches!(bookmark, Bookmark::Cluster) {
-            return bookmark.restore(session);
-        }
-        // If the node wants a token first, the page watches after the user has signed in.
-        if let Some(watch) = self.browser.connect_msg()
-            && !session.live.is_watched()
-        {
+    fn go_to_place(&self, place: &Place, view: PageView, session: &mut PageSession) -> Option<LinkProgress> {
+        if *place == Place::Cluster && !session.live.is_watched() {
+            // If the node wants a token first, the page watches after the user has signed in.
+            let Some(watch) = self.browser.connect_msg() else { return Some(LinkProgress::Pending) };
             session.update(watch);
         }
-        true
+        let is_shown = session.go(place, view);
+        // The history leads back to the run that has left the screen, so that needs no notice.
+        session.player.kept_run = None;
+        is_shown.then_some(LinkProgress::Done)
     }
 
-    /// Opens the link in the page's address. Returns whether it is pending: its run takes more time, or the page shows
-    /// an error.
-    fn open_link(&self, session: &mut PageSession) -> bool {
+    /// Starts again with the link of an entry whose run is lost.
+    fn reopen_link(&self, id: &HistoryId, session: &mut PageSession) -> LinkProgress {
+        let left_run = session.run().id();
+        let progress = self.open_link(session);
+        if progress == LinkProgress::Pending {
+            return progress;
+        }
+        // The link names no run, so the entry shows what the plain address does.
+        if self.entry.is_some() && session.run().id() == left_run && !session.shows_lesson() {
+            session.load_first_scenario(id.view.unwrap_or(session.view()));
+        }
+        if let Some(view) = id.view.filter(|view| *view != session.view()) {
+            session.update(Msg::SwitchView(view));
+        }
+        if self.browser.storage().is_some() {
+            session.update(Msg::Warn(text::share::BOOKMARK_LOST));
+        }
+        progress
+    }
+
+    /// Opens the link in the page's address.
+    fn open_link(&self, session: &mut PageSession) -> LinkProgress {
         let link = self.browser.fragment();
         let is_link = fragment::parse(&link).is_some();
         session.update(Msg::OpenLink(link));
         let is_busy = session.counterexamples.is_searching() || session.is_reading();
-        is_link && (is_busy || session.player.notices.current().tone == Tone::Bad)
+        let has_failed = session.player.notices.current().tone == Tone::Bad;
+        if is_link && (is_busy || has_failed) { LinkProgress::Pending } else { LinkProgress::Done }
     }
 
-    fn respect_reduced_motion(&self, session: &mut PageSession) {
-        if self.browser.prefers_reduced_motion() {
-            session.wait_for_play();
+    /// Whether the address has another step of the lesson's cards than the screen. These steps share one place, so only
+    /// the address tells their entries apart.
+    fn names_other_step(&self, session: &PageSession) -> bool {
+        let Some(open) = session.course.lesson_of(session.run()) else { return false };
+        let address = self.browser.fragment();
+        let Some(Ok(link)) = fragment::parse(&address) else { return false };
+        let step = if link.own.is_some() { Some(link.step) } else { link.lesson.and_then(|link| link.step) };
+        matches!(session.place(), Place::Lesson(_)) && step.is_some_and(|step| step != open.progress().at)
+    }
+
+    /// Notes what the current entry shows, and saves it. Returns the id that the entry needs.
+    fn enter(&mut self, session: &mut PageSession, progress: LinkProgress) -> HistoryId {
+        if *session.place() == Place::Unnamed {
+            session.find_place_for_first_run();
         }
-    }
-}
-
-impl Entry {
-    /// Notes a message that the session is about to handle.
-    fn note(&mut self, msg: &Msg, session: &PageSession) {
-        if !matches!(msg, Msg::WorkerOutput(_)) {
-            self.has_changes = true;
-        }
-        let next_view = match msg {
-            Msg::SwitchView(view) => *view,
-            Msg::ShowCourse => PageView::Learn,
-            _ => return,
-        };
-        // Another view gets its own history entry, except in a recording, which Back could not restore. An entry
-        // whose link has not opened a run yet is left as it is.
-        if next_view != session.view() && !session.run().is_recording() {
-            self.has_switched_view = !self.is_pending;
-        }
-    }
-
-    /// Whether the session still shows the run or the cluster to which the bookmark belongs.
-    fn is_shown(&self, session: &PageSession) -> bool {
-        self.run_id == session.run().id() && session.live.is_watched() == (self.subject == Subject::Cluster)
-    }
-
-    /// Whether the session keeps the entry's run for the user to return to. The run that a cluster replaces does not
-    /// count: it has the entry before the cluster's.
-    fn is_kept(&self, session: &PageSession) -> bool {
-        session.player.previous_run_id() == Some(self.run_id) && self.subject != Subject::Cluster
-    }
-
-    /// Whether the bookmark has a lesson, which it would lose if it were saved now. An entry in Learn may share it.
-    fn has_lost_lesson(&self, session: &PageSession) -> bool {
-        self.has_run_of_lesson && !session.has_run_of_lesson()
-    }
-
-    /// Whether the session shows something that needs another entry.
-    fn is_left(&self, session: &PageSession) -> bool {
-        if self.has_switched_view {
-            return true;
-        }
-        // The subject can change without the run: the page watches a cluster before it has a run of it, and the run of a
-        // lesson stays when the student leaves.
-        let is_same_kind = match self.subject {
-            Subject::Cluster => true,
-            Subject::Course(..) => !session.live.is_watched() && session.shows_lesson(),
-            Subject::Scenario(_) | Subject::Faq(_) => !session.live.is_watched() && !session.shows_lesson(),
-        };
-        if session.run().id() == self.run_id && is_same_kind {
-            return false;
-        }
-        self.is_kept(session) || self.has_lost_lesson(session) || Subject::of(session) != self.subject
+        let place = session.place().clone();
+        let places = &mut session.player.places;
+        let named = if progress == LinkProgress::Pending { places.new_place() } else { place.clone() };
+        let id = HistoryId { bookmark: places.id_of(&named), view: Some(session.view()) };
+        self.entry = Some(Entry { id: id.clone(), place, was_touched: session.run().is_touched, progress });
+        self.save(session);
+        id
     }
 }

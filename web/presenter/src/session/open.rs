@@ -1,7 +1,7 @@
 //! Opens files and links: finds out what they hold, and hands that to its part of the session.
 
 use mini_raft_core::scenario::link::{LinkFault, from_link, text_from_link};
-use mini_raft_core::scenario::{self, Scenario};
+use mini_raft_core::scenario::{self, Mistakes, Scenario};
 use mini_raft_course::sites::{self, Site};
 use mini_raft_course::typed_logs::TypedLogs;
 
@@ -60,7 +60,7 @@ impl PageSession {
             return;
         }
         let opened = if is_lesson(text) {
-            self.course.open_own(text, 0, player)
+            self.open_own_lesson(text, 0)
         } else {
             Scenario::from_json(text).map(|scenario| self.open_scenario(scenario))
         };
@@ -88,25 +88,23 @@ impl PageSession {
         let leaves_view_open = parsed
             .as_ref()
             .is_ok_and(|link| link.scenario.is_some() && link.view.is_none() && link.panels.is_none());
-        let opened = self.try_link(parsed);
+        if let Err(error) = self.try_link(parsed) {
+            self.load_first_scenario(view.unwrap_or(self.chosen_view));
+            self.player.set_playing(false);
+            self.player.notices.show(error.notice());
+            return;
+        }
         match view {
-            // Switching the view could leave the lesson, so this only sets the view that follows it.
-            Some(view) if is_lesson => self.chosen_view = view,
+            _ if is_lesson => self.chosen_view = PageView::Learn,
             Some(_) if leaves_view_open && self.run().began_by_hand => self.switch_view(PageView::Play),
             Some(view) => self.switch_view(view),
             None => {}
         }
-        if let Err(error) = opened {
-            self.load_first_scenario();
-            self.player.set_playing(false);
-            self.player.notices.show(error.notice());
-        }
     }
 
-    /// Opens the value of `break` in a link.
-    pub(super) fn open_counterexample_link(&mut self, link: &str) -> Result<(), String> {
-        let outcome = self.counterexamples.open_link(link, &mut self.player, &mut self.outbox)?;
-        self.on_counterexample(outcome);
+    fn open_own_lesson(&mut self, file: &str, step: usize) -> Result<(), Mistakes> {
+        self.course.open_own(file, step, &mut self.player)?;
+        self.chosen_view = PageView::Learn;
         Ok(())
     }
 
@@ -123,7 +121,7 @@ impl PageSession {
         }
         if let Some(packed) = parsed.own {
             let text = text_from_link(packed).map_err(|error| error.to_string())?;
-            return self.course.open_own(&text, parsed.step, player).map_err(|found| LinkError {
+            return self.open_own_lesson(&text, parsed.step).map_err(|found| LinkError {
                 cause: "its lesson is wrong".to_owned(),
                 details: mistakes(&found),
             });
@@ -133,7 +131,8 @@ impl PageSession {
             return Ok(());
         }
         if let Some(link) = parsed.broken {
-            self.open_counterexample_link(link)?;
+            let outcome = self.counterexamples.open_link(link, player, &mut self.outbox)?;
+            self.on_counterexample(outcome);
             // The link may have started a search instead, which does not have a run to show yet.
             if self.counterexample().is_some() {
                 self.seek_in_counterexample(&parsed);

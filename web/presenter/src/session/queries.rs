@@ -64,7 +64,7 @@ impl PageSession {
 
     /// Whether the run belongs to a lesson, even if another view than Learn shows it.
     pub fn has_run_of_lesson(&self) -> bool {
-        self.shows_lesson() || self.course.left_lesson_of(self.run()).is_some()
+        self.run().lesson.is_some()
     }
 
     /// Whether the student has not answered the question of the lesson yet, nor skipped it. Until then, the page explains
@@ -82,7 +82,7 @@ impl PageSession {
 
     /// The counterexample, while its run is on the screen.
     pub fn counterexample(&self) -> Option<&Case> {
-        self.counterexamples.case_of(self.run())
+        self.run().counterexample()
     }
 
     /// The name of the run in the page's language. For a lesson's run or a counterexample, it is not translated.

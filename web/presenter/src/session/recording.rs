@@ -9,8 +9,9 @@ use mini_raft_core::sim::{Record, Setup};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 
-use super::player::{Handover, NoticeView, Player, Tone};
+use super::player::{Destination, Handover, NoticeView, Player, Tone};
 use super::run::ActiveRun;
+use crate::msg::Place;
 use crate::text;
 
 /// Maximum number of events read from a recording. More would fill the memory of a phone.
@@ -138,8 +139,11 @@ pub(super) fn play_recording(
     let mut run = ActiveRun::new(scenario, timeline, events);
     // A recording has no seed, so the field for it stays as it is.
     run.seed = player.run.seed;
+    // Only the record of a live cluster has no end.
+    let destination =
+        if until == Micros::MAX { Destination::Place(Place::Cluster) } else { Destination::NewPlace };
     // Real events are played in real time.
-    player.begin(run, Handover { speed: Some(1.0), ..Handover::default() });
+    player.begin(run, Handover { destination, speed: Some(1.0), ..Handover::default() });
     if is_short && until < Micros::MAX {
         // Playing the record once fills the whole timeline.
         let here = player.run.now();

@@ -5,27 +5,23 @@ use mini_raft_core::time::Micros;
 use super::player::pace;
 use super::speed::SPEED_DEFAULT;
 use super::{Feature, NoticeView, PageSession, Tone, play_scenario};
-use crate::msg::{CourseMsg, LibraryMsg, PageView, Selection};
+use crate::msg::{PageView, Place, Selection};
 use crate::t;
 
 impl PageSession {
     /// Opens the first scenario of this view. `speed` is for the laboratory's free play.
     pub fn in_view(view: PageView, speed: f64) -> PageSession {
-        let mut session = PageSession { chosen_view: view, ..PageSession::new(speed) };
+        let mut session = PageSession::new(speed);
         if view != PageView::Laboratory {
-            session.update(LibraryMsg::LoadPlayScenario);
+            session.player.run.place = Place::Unnamed;
+            session.load_first_scenario(view);
         }
         session
     }
 
-    /// The view that the user has chosen. An open lesson is shown in Learn; when the student leaves it, the view from
-    /// before returns. Only the laboratory shows a message log.
+    /// The view that the user has chosen. Only the laboratory shows a message log.
     pub fn view(&self) -> PageView {
-        match self.message_log() {
-            Some(_) => PageView::Laboratory,
-            None if self.course.open().is_some() => PageView::Learn,
-            None => self.chosen_view,
-        }
+        if self.message_log().is_some() { PageView::Laboratory } else { self.chosen_view }
     }
 
     /// Returns the simulated time that playback covers in this real time. `None` unless a simulation plays at its
@@ -76,12 +72,14 @@ impl PageSession {
         }
     }
 
-    /// Starts the scenario with which the chosen view opens.
-    pub fn load_first_scenario(&mut self) {
+    /// Shows the run with which this view opens.
+    pub(super) fn load_first_scenario(&mut self, view: PageView) {
         self.player.revision += 1;
-        match self.chosen_view {
-            PageView::Laboratory => self.library.load(0, &mut self.player),
-            PageView::Play | PageView::Learn => self.player.load(play_scenario::new(), None),
+        if view == PageView::Laboratory {
+            self.library.load(0, &mut self.player);
+            self.chosen_view = view;
+        } else {
+            self.go_to_play(view);
         }
         self.propagate();
     }
@@ -95,39 +93,30 @@ impl PageSession {
         }
     }
 
-    /// Shows the home of Learn. The run of a lesson or an answer makes no sense without its words, so Play's run takes its
-    /// place.
+    /// Shows the home of Learn. There, the run of a lesson or an answer would bring its own card, so the page goes to
+    /// Play's run.
     pub(super) fn show_course(&mut self) {
-        let needs_words = self.has_run_of_lesson() || self.faq_entry().is_some();
-        self.course.leave();
-        if needs_words {
-            self.library.update(LibraryMsg::ReturnToPlayScenario, &mut self.player);
+        let run = self.run();
+        if run.lesson_to_return_to().is_some() || run.faq_entry.is_some() {
+            self.go_to_play(PageView::Learn);
+        } else {
+            self.switch_view(PageView::Learn);
         }
-        self.switch_view(PageView::Learn);
     }
 
-    /// Changes the view, and keeps the run. A lesson is left with Learn, and goes on there if its run is still shown.
+    /// Changes the view, and keeps the run if that view can show it. Learn leads from a copy to its lesson.
     pub(super) fn switch_view(&mut self, view: PageView) {
+        if view != PageView::Laboratory && self.message_log().is_some() {
+            // These views explain what happens inside the servers, which messages do not show.
+            self.go_to_play(view);
+            return;
+        }
         if view == PageView::Play {
             self.end_slow_motion_of_faq();
         }
         self.chosen_view = view;
-        if view != PageView::Laboratory && self.message_log().is_some() {
-            // These views explain what happens inside the servers, which messages do not show.
-            self.load_first_scenario();
-        }
-        if view != PageView::Learn {
-            self.course.leave();
-        }
-        self.reopen_lesson_of_run();
-    }
-
-    /// Learn shows the run of a lesson only with its card.
-    pub(super) fn reopen_lesson_of_run(&mut self) {
-        if self.chosen_view == PageView::Learn
-            && let Some(unit) = self.course.left_lesson_of(self.run())
-        {
-            self.course.update(CourseMsg::Open(unit), &mut self.player, &mut self.outbox);
+        if view == PageView::Learn && self.course.enter_lesson_of_run(&mut self.player) {
+            self.course.return_to_lesson(&mut self.player);
         }
     }
 }

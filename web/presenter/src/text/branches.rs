@@ -40,11 +40,8 @@ pub fn also_left_out(later: &Command) -> String {
 // Translators: "them" are the later steps of the scenario.
 pub const GO_ON_ALONE: Phrase = phrase!("Go on without them");
 
-/// Notice when another run replaces one that the user changed.
+/// Notice when a run that the user has changed leaves the screen.
 pub const KEPT: Phrase = phrase!("The run that you changed is kept.");
-
-/// Notice after a new lecture has replaced a run that the user had not changed.
-pub const REPLACED_BY_LECTURE: Phrase = phrase!("A lecture with new logs has replaced the previous run.");
 
 /// Label of the button that returns to that run.
 // Translators: "it" is the run from before.

@@ -82,7 +82,7 @@ pub const BOOKMARK_LOST: Phrase = phrase!(
 
 /// Notice that the browser's storage has no room for the bookmark.
 pub const BOOKMARK_TOO_LARGE: Phrase = phrase!(
-    "The browser has no room for this run, so a reload or Back loses your latest changes. Use “Share and save” to keep it."
+    "The browser has no room for this run, so a reload loses your latest changes. Use “Share and save” to keep it."
 );
 
 /// Notice that a reload or Back leads to a recording, which is too large for the browser's storage.

@@ -102,8 +102,9 @@ pub fn CounterexampleButton() -> impl IntoView {
 #[component]
 fn Explanation(view: Memo<CounterexampleView>) -> impl IntoView {
     let cards = Memo::new(move |_| view.read().cards.clone());
-    let is_broken =
-        use_run().view(Refresh::Event, |session| session.counterexamples.is_broken(session.run()));
+    let is_broken = use_run().view(Refresh::Event, |session| {
+        session.counterexample().is_some_and(|case| case.is_broken(session.run()))
+    });
     // The last card says what has just broken. The stage wins where the window has no room for both.
     effect(move || {
         if is_broken.get() {

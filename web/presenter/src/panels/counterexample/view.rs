@@ -66,7 +66,7 @@ pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> 
         title: strings::title(rules),
         rule: strings::rules(rules),
         cards: case.map(|case| cards(&case.rules, &case.why)).unwrap_or_default(),
-        next: case.and_then(|case| next(case, session.counterexamples.is_broken(session.run()))),
+        next: case.and_then(|case| next(case, case.is_broken(session.run()))),
         link: case
             .filter(|case| !case.link.is_empty())
             .map(|case| format!("#break={}", case.link))

@@ -180,7 +180,6 @@ mod tests {
 
     use super::*;
     use crate::msg::{ClusterMsg, Msg, PageView, PlaybackMsg};
-    use crate::session::Bookmark;
     use crate::test_support::opened;
 
     fn at_key_moment(id: &str) -> PageSession {
@@ -288,9 +287,7 @@ mod tests {
         let expected = ["1, 2|1, 2, crash|1, 2, crash, 1, 2"];
         assert_eq!(cells(&session), expected);
 
-        let mut reloaded = at_key_moment("consensus");
-        assert!(Bookmark::of(&session).restore(&mut reloaded));
-        assert_eq!(cells(&reloaded), expected);
+        assert_eq!(cells(&session.reloaded()), expected);
     }
 
     #[test]

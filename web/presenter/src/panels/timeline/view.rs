@@ -123,8 +123,8 @@ pub fn timeline(session: &PageSession) -> TimelineView {
         hides_present: !(from_us..=to_us).contains(&now_us),
         branches: branch_views(branches),
         names: session.names(),
-        can_undo: branches.can_undo() || session.player.undo_leaves_run() || session.refused_move().is_some(),
-        can_redo: branches.can_redo(),
+        can_undo: branches.can_undo() || session.run().undo_leaves_run() || session.refused_move().is_some(),
+        can_redo: branches.can_redo() || session.run().redo_leaves_run(),
         gaps: session.live.gaps().iter().map(|(from, to)| (from.0, to.0)).collect(),
         ..timeline_of(session.run().timeline_summary(), (from_us, to_us), present.end())
     }

@@ -3,6 +3,8 @@
 
 mod search;
 
+use std::rc::Rc;
+
 use mini_raft_core::counterexample::{Aim, Explanation, explain, kept, stored};
 use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::scenario::link::{from_link, to_link};
@@ -26,10 +28,9 @@ const GOES_ON_FOR: Micros = Micros::from_millis(10_000);
 /// The first seed of a search. The stored counterexamples come from smaller ones.
 const FIRST_SEED: u64 = 10_000;
 
-/// The counterexample on the screen, and the search for another one.
+/// The search for a counterexample.
 #[derive(Default)]
 pub struct Counterexamples {
-    case: Option<Case>,
     search: Option<Search>,
 }
 
@@ -48,7 +49,6 @@ pub struct Case {
     pub with_all_rules: Timeline,
     /// The time at which the run opens, and the number of items that have happened by then.
     pub(super) opens_at: (Micros, u64),
-    run_id: u64,
 }
 
 /// What has happened, if other parts of the session must know it.
@@ -66,20 +66,43 @@ pub(super) enum Outcome {
     Comparing,
 }
 
-impl Counterexamples {
-    /// The counterexample, if this is its run.
-    pub fn case_of(&self, run: &ActiveRun) -> Option<&Case> {
-        self.case.as_ref().filter(|case| case.run_id == run.id())
-    }
-
-    /// Whether this is the run of the counterexample, and has gone wrong by now.
+impl Case {
+    /// Whether its run has gone wrong by now.
     pub fn is_broken(&self, run: &ActiveRun) -> bool {
-        self.case_of(run).is_some_and(|case| match &case.why.broken {
+        match &self.why.broken {
             Some(broken) => run.event_count() > broken.seq,
-            None => run.now() >= case.why.at,
-        })
+            None => run.now() >= self.why.at,
+        }
     }
 
+    /// Returns the case that has this [`Case::link`].
+    pub(super) fn of_link(link: &str) -> Option<Case> {
+        if let Ok(rule) = link.parse() {
+            return Case::of(&stored(rule, Aim::Law)?, Aim::Law);
+        }
+        let scenario = from_link(link).ok()?;
+        Case::of(&scenario, stored_english::aim(&scenario))
+    }
+
+    /// Returns `None` if nothing goes wrong in this scenario.
+    fn of(scenario: &Scenario, aim: Aim) -> Option<Case> {
+        let why = explain(scenario, aim)?;
+        let rules = rules_of(scenario);
+        let is_stored = matches!(rules[..], [rule] if stored(rule, aim).as_ref() == Some(scenario));
+        let is_harm_stored = matches!(rules[..], [rule] if stored(rule, Aim::Harm).is_some());
+        let link = match rules[..] {
+            [rule] if is_stored && aim == Aim::Law => rule.name().to_owned(),
+            _ => to_link(scenario).unwrap_or_default(),
+        };
+        let mut events = Vec::new();
+        let mut with_all_rules = Timeline::new(kept(&scenario.setup), scenario.moments(), &mut events);
+        with_all_rules.seek(why.at + COMPARED_FOR, &mut events);
+        let opens_at = moment_before(scenario, &why);
+        Some(Case { rules, aim, why, link, is_harm_stored, with_all_rules, opens_at })
+    }
+}
+
+impl Counterexamples {
     /// The search for a counterexample, until it has found one or the user closes it.
     pub fn search(&self) -> Option<&Search> {
         self.search.as_ref()
@@ -101,7 +124,8 @@ impl Counterexamples {
         player: &mut Player,
         outbox: &mut Outbox,
     ) -> Outcome {
-        match (msg, self.case_of(&player.run)) {
+        let case = player.run.counterexample.clone();
+        match (msg, case) {
             (CounterexampleMsg::Open { rules, harm }, _) => {
                 let rules: Vec<Rule> = rules.iter().filter_map(|name| name.parse().ok()).collect();
                 self.open(&rules, if harm { Aim::Harm } else { Aim::Law }, player, outbox)
@@ -128,7 +152,7 @@ impl Counterexamples {
             (CounterexampleMsg::GoBefore | CounterexampleMsg::Compare, None) => Outcome::Nothing,
             (CounterexampleMsg::Leave, _) => {
                 self.stop_search(outbox);
-                self.case = None;
+                player.run.counterexample = None;
                 Outcome::Nothing
             }
         }
@@ -145,8 +169,7 @@ impl Counterexamples {
         if link.starts_with("1.") {
             let scenario = from_link(link).map_err(|error| error.to_string())?;
             let aim = stored_english::aim(&scenario);
-            return self
-                .show(scenario, aim, player)
+            return show(scenario, aim, player)
                 .ok_or_else(|| i18n::in_english(|| text::rules::SHOWS_NOTHING.to_string()));
         }
         let rules: Result<Vec<Rule>, _> = link.split(',').map(str::parse).collect();
@@ -180,7 +203,7 @@ impl Counterexamples {
             outbox.worker_task = Some(WorkerTask::Start(search.request()));
         }
         let Some(scenario) = found else { return Outcome::Nothing };
-        self.show(scenario, aim, player).unwrap_or_else(|| {
+        show(scenario, aim, player).unwrap_or_else(|| {
             player.notices.show(NoticeView::short(Tone::Bad, text::rules::SHOWS_NOTHING.get()));
             Outcome::Nothing
         })
@@ -197,52 +220,47 @@ impl Counterexamples {
             _ => None,
         };
         match stored {
-            Some(scenario) => self.show(scenario, aim, player).unwrap_or(Outcome::Nothing),
-            None => self.start_search(rules.to_vec(), aim, outbox),
+            Some(scenario) => show(scenario, aim, player).unwrap_or(Outcome::Nothing),
+            None => {
+                // The card of the search must not explain other rules.
+                player.run.counterexample.take_if(|case| case.rules != rules);
+                self.start_search(rules.to_vec(), aim, outbox)
+            }
         }
     }
 
-    /// Shows a counterexample, just before it goes wrong. Returns `None` if nothing goes wrong in it.
-    fn show(&mut self, scenario: Scenario, aim: Aim, player: &mut Player) -> Option<Outcome> {
-        let why = explain(&scenario, aim)?;
-        let rules = rules_of(&scenario);
-        let is_stored = matches!(rules[..], [rule] if stored(rule, aim).as_ref() == Some(&scenario));
-        let is_harm_stored = matches!(rules[..], [rule] if stored(rule, Aim::Harm).is_some());
-        let link = match rules[..] {
-            [rule] if is_stored && aim == Aim::Law => rule.name().to_owned(),
-            _ => to_link(&scenario).unwrap_or_default(),
-        };
-        let mut events = Vec::new();
-        let mut with_all_rules = Timeline::new(kept(&scenario.setup), scenario.moments(), &mut events);
-        with_all_rules.seek(why.at + COMPARED_FOR, &mut events);
-        // The scenario ends where the property breaks, but the user may want to see what comes of it.
-        let until = if why.broken.is_some() { scenario.until + GOES_ON_FOR } else { scenario.until };
-        player.load(Scenario { until: until.min(limits::SPAN), ..scenario }, None);
-        go_before(&why, player);
-        let opens_at = (player.run.now(), player.run.present().items());
-        self.case = Some(Case {
-            rules,
-            aim,
-            why,
-            link,
-            is_harm_stored,
-            with_all_rules,
-            opens_at,
-            run_id: player.run.id(),
-        });
-        Some(Outcome::Opened)
-    }
-
-    /// Lets the worker search, from the seed at which the last search stopped. A case about other rules is closed.
+    /// Lets the worker search, from the seed at which the last search stopped.
     fn start_search(&mut self, rules: Vec<Rule>, aim: Aim, outbox: &mut Outbox) -> Outcome {
-        if self.case.as_ref().is_some_and(|case| case.rules != rules) {
-            self.case = None;
-        }
         let first_seed = self.search.as_ref().map_or(FIRST_SEED, |search| search.next);
         let search = self.search.insert(Search::new(first_seed, rules, aim));
         outbox.worker_task = Some(WorkerTask::Start(search.request()));
         Outcome::Searching
     }
+}
+
+/// Shows a counterexample, just before it goes wrong. Returns `None` if nothing goes wrong in it.
+fn show(scenario: Scenario, aim: Aim, player: &mut Player) -> Option<Outcome> {
+    let case = Case::of(&scenario, aim)?;
+    // The scenario ends where the property breaks, but the user may want to see what comes of it.
+    let until = if case.why.broken.is_some() { scenario.until + GOES_ON_FOR } else { scenario.until };
+    player.load(Scenario { until: until.min(limits::SPAN), ..scenario }, None);
+    go_before(&case.why, player);
+    player.run.counterexample = Some(Rc::new(case));
+    Some(Outcome::Opened)
+}
+
+/// Returns the time to which [`go_before`] leads in an unchanged run, and the number of items that have happened by then.
+fn moment_before(scenario: &Scenario, why: &Explanation) -> (Micros, u64) {
+    let mut events = Vec::new();
+    let mut timeline = Timeline::new(scenario.setup.clone(), scenario.moments(), &mut events);
+    match &why.broken {
+        Some(broken) => {
+            timeline.seek(why.at, &mut events);
+            while timeline.event_count() > broken.cause.unwrap_or(broken.seq) && timeline.step_back() {}
+        }
+        None => timeline.seek(Micros(why.at.0.saturating_sub(1)), &mut events),
+    }
+    (timeline.present().now(), timeline.present().items())
 }
 
 /// Pauses just before the run goes wrong: before the event that causes the violation, or, if the cluster only gets

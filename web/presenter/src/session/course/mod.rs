@@ -3,13 +3,13 @@
 
 pub(super) mod answers;
 mod author;
+mod lesson_places;
 mod open_lesson;
 mod reasons;
 mod shown_parts;
 pub(super) mod stored_answers;
 #[cfg(test)]
 mod tests;
-mod unfinished_tasks;
 
 use mini_raft_core::lesson::Lesson;
 use mini_raft_core::scenario::Mistakes;
@@ -17,22 +17,20 @@ use mini_raft_core::scenario::link::text_to_link;
 use mini_raft_core::sim::{Command, Setup};
 use mini_raft_core::time::Micros;
 use mini_raft_course::answer::AnswerPart;
-use mini_raft_course::attempt::{Action, Attempt, AttemptState, DemoStep, Page};
+use mini_raft_course::attempt::{Action, Attempt, DemoStep, Page};
 use mini_raft_course::progress::{Progress, name_of_own};
 use mini_raft_course::syllabus::Syllabus;
-use serde::{Deserialize, Serialize};
 
 pub use self::answers::{CheckedChoice, choices};
 pub use self::author::{lesson_draft, lesson_key, lesson_suggestions, question_suggestions};
+pub(super) use self::lesson_places::LessonBookmark;
 pub use self::open_lesson::OpenLesson;
 pub use self::shown_parts::{Highlight, named_node};
-use self::unfinished_tasks::TasksOfLesson;
-pub(super) use self::unfinished_tasks::UnfinishedTasks;
 use super::outbox::{Download, Outbox};
 use super::player::Player;
 use super::run::ActiveRun;
 use crate::links::fragment::{LessonLink, lesson_link};
-use crate::msg::{CourseMsg, Direction, Selection, Unit};
+use crate::msg::{CourseMsg, Direction, Place, Selection, Unit};
 use crate::text::refusal::of_command;
 
 /// The lessons, the student's progress in each, and the open one.
@@ -42,38 +40,18 @@ pub struct Course {
     pub syllabus: Syllabus,
     /// The progress when it was last merged with the browser's storage.
     synced: Progress,
-    /// The file of the last lesson that somebody has made.
-    own_file: String,
-    /// That file, packed for a link. Empty if it is too long.
+    /// The file of the last lesson that somebody has made, packed for a link. Empty if it is too long.
     own_link: String,
+    /// The lesson that was opened last. If the run on the screen is at one of a lesson's places, it is that lesson.
     open: Option<OpenLesson>,
-    /// The tasks that go on where the student left them.
-    pub(super) unfinished: UnfinishedTasks,
-    /// Whether the student has left the open lesson. The run and the step stay as they are.
-    is_left: bool,
-}
-
-/// The part of a bookmark that says where the student is in a lesson.
-#[derive(Debug, Serialize, Deserialize)]
-pub(super) struct LessonBookmark {
-    unit: Unit,
-    /// The file of a teacher's lesson.
-    own_file: Option<String>,
-    /// For practice, this has the only copy of the answers.
-    state: AttemptState,
-    /// Whether another view shows the lesson's run.
-    #[serde(default)]
-    is_left: bool,
-    /// The unfinished tasks of this lesson, and of the others. Only version 0.1.6 and earlier ones stored them here.
-    #[serde(default, skip_serializing)]
-    unfinished: TasksOfLesson,
-    #[serde(default, skip_serializing)]
-    unfinished_elsewhere: UnfinishedTasks,
+    /// Whether the page has its card. [`Course::follow_place`] derives that from the place and the view.
+    has_card: bool,
 }
 
 impl Course {
+    /// The lesson whose card the page shows.
     pub fn open(&self) -> Option<&OpenLesson> {
-        if self.is_left { None } else { self.open.as_ref() }
+        if self.has_card { self.open.as_ref() } else { None }
     }
 
     /// The lesson that is open, or was open last.
@@ -84,11 +62,6 @@ impl Course {
     /// The open lesson, if this is its run.
     pub fn lesson_of(&self, run: &ActiveRun) -> Option<&OpenLesson> {
         self.open().filter(|open| open.owns(run))
-    }
-
-    /// The lesson that the student has left, if this is its run.
-    pub(super) fn left_lesson_of(&self, run: &ActiveRun) -> Option<Unit> {
-        if self.is_left { self.owner_of(run).map(|open| open.unit) } else { None }
     }
 
     /// Why these commands are not allowed, if this is the run of a task that forbids them. That holds in every view,
@@ -170,67 +143,61 @@ impl Course {
         let position = self.open().map_or(0, |open| open.attempt.position());
         match msg {
             CourseMsg::Open(unit) => self.open_unit(unit, None, player),
-            CourseMsg::Return => self.change_page(|open, tasks| open.return_to_run(tasks, player)),
+            CourseMsg::Save => outbox.download = Some(self.download()),
+            // The other buttons are on the card, and a click may arrive just after that has gone.
+            _ if !self.has_card => {}
+            CourseMsg::Return => self.return_to_lesson(player),
+            _ if !self.owns(&player.run) && !matches!(msg, CourseMsg::ShowEverything(_)) => {}
             CourseMsg::GoTo(position) => match unit {
                 Some(Unit::Question { sheet, .. }) => {
-                    self.open_unit(Unit::Question { sheet, question: position }, None, player)
+                    self.turn_to_unit(Unit::Question { sheet, question: position }, player)
                 }
-                _ => self.change_page(|open, tasks| open.go_to(position, tasks, player)),
+                _ => self.change_open(|open| open.go_to(position, player)),
             },
             CourseMsg::Proceed => self.proceed(player),
             CourseMsg::Turn(Direction::Next) => self.turn_page(player),
             CourseMsg::Turn(Direction::Previous) => match unit.and_then(Unit::previous) {
-                Some(unit) if position == 0 => self.open_unit(unit, None, player),
-                _ => self.change_page(|open, tasks| open.go_to(position.saturating_sub(1), tasks, player)),
+                Some(unit) if position == 0 => self.turn_to_unit(unit, player),
+                _ => self.change_open(|open| open.go_to(position.saturating_sub(1), player)),
             },
             CourseMsg::Answer(answer) => self.answer(answer, player),
             CourseMsg::Hint => self.change_open(|open| open.attempt.state.hints += 1),
-            CourseMsg::StartOver => self.change_page(|open, tasks| open.start_over(tasks, player)),
+            CourseMsg::StartOver => self.start_over(player),
             CourseMsg::ShowEverything(is_on) => {
                 self.change_open(|open| open.attempt.state.shows_everything = is_on)
             }
             CourseMsg::Show => self.change_open(|open| open.demonstrate(player)),
             CourseMsg::ShowMark(position) => self.change_open(|open| open.show_mark(position, player)),
             CourseMsg::ShowConsequence => self.change_open(|open| open.show_consequence(player)),
-            CourseMsg::Save => outbox.download = Some(self.download()),
         }
         if self.lesson_of(&player.run).is_some_and(|open| open.attempt.waits_for_answer()) {
             player.set_playing(false);
         }
     }
 
-    /// Keeps a run that leaves the screen, if it is that of an unfinished task.
-    pub(super) fn keep_unfinished_task(&mut self, run: &ActiveRun) {
-        if let Some(open) = &self.open {
-            open.keep_unfinished_task(&mut self.unfinished, run);
-        }
-    }
-
-    /// Keeps the task whose run something other than the lesson has just replaced: if the student has changed that run,
-    /// the player still has it. A task that has come to the screen, from its start or not, needs its kept run no more.
-    pub(super) fn on_new_run(&mut self, player: &Player) {
-        if let Some(previous) = player.previous_run() {
-            self.keep_unfinished_task(previous);
-        }
-        if let Some((lesson, task)) = self.open.as_ref().and_then(|open| open.unfinished_task(&player.run)) {
-            self.unfinished.take(lesson, task);
-        }
-    }
-
-    /// Turns the run of a bookmark into the kept run of its task, which has the student's later work.
-    pub(super) fn restore_later_work(&mut self, player: &mut Player) {
-        if let Some((lesson, task)) = self.open.as_ref().and_then(|open| open.unfinished_task(&player.run))
-            && self.unfinished.has_work(lesson, task)
-        {
-            self.unfinished.restore(lesson, task, player);
-        }
-    }
-
-    /// Judges the current card or task, after the run has moved.
+    /// Judges the current card or task, after the run has moved. A task counts in every view.
     pub(super) fn on_move(&mut self, player: &mut Player) {
-        if self.lesson_of_mut(&player.run).is_some_and(|open| open.judge(player)) {
+        let Some(open) = self.open.as_mut().filter(|open| open.owns(&player.run)) else { return };
+        let has_changed = open.judge(player);
+        if self.has_card {
+            open.pause_if_just_lost(player);
+        }
+        if has_changed {
             self.store_progress();
         }
+    }
+
+    /// Begins the current page again. Without the card, that is the task whose run is on the screen.
+    pub(super) fn start_over(&mut self, player: &mut Player) {
+        if self.is_at_last_page() {
+            self.change_open(|open| open.restart_lesson(player));
+        } else {
+            self.change_open(|open| open.start_over(player));
+        }
+    }
+
+    fn is_at_last_page(&self) -> bool {
+        self.open().is_some_and(|open| open.attempt.page() == Page::Idea)
     }
 
     /// The message of a presenter's remote. It does what the main button does, but passes a question and a task.
@@ -248,7 +215,7 @@ impl Course {
     pub(super) fn pause_if_just_met(&mut self, player: &mut Player) -> bool {
         let is_met = self.lesson_of_mut(&player.run).is_some_and(|open| open.pause_if_just_met(player));
         if is_met {
-            self.change_page(|open, tasks| open.lead_on(tasks, player));
+            self.change_open(|open| open.lead_on(player));
         }
         is_met
     }
@@ -261,20 +228,15 @@ impl Course {
             match open.demo.as_mut()?.take_step(player.run.now()) {
                 DemoStep::Play { until, speed } => return Some((until, speed / open.usual_speed)),
                 DemoStep::Execute(command) => {
-                    // A step of the demonstration must not count as a change that the student has made.
-                    let was_changed = player.run.was_changed();
                     if let Err(why) = player.execute(&[command]) {
                         player.notices.refuse(of_command(&why));
-                    }
-                    if !was_changed {
-                        player.run.credit_steps_to_lesson();
                     }
                 }
                 DemoStep::End => {
                     open.demo = None;
                     player.set_playing(false);
                     player.revision += 1;
-                    self.change_page(|open, tasks| open.lead_on(tasks, player));
+                    self.change_open(|open| open.lead_on(player));
                 }
             }
         }
@@ -303,26 +265,26 @@ impl Course {
 
     /// Begins the current task again with these settings. Returns false if there is no task that allows them.
     pub(super) fn begin_task_with(&mut self, setup: &Setup, player: &mut Player) -> bool {
-        let has_begun =
-            self.lesson_of_mut(&player.run).is_some_and(|open| open.begin_task_with(setup, player));
+        let open = self.open.as_mut().filter(|open| open.owns(&player.run));
+        let has_begun = open.is_some_and(|open| open.begin_task_with(setup, player));
         if has_begun {
             self.store_progress();
         }
         has_begun
     }
 
-    /// The lesson to which this run belongs, even if the student has left it.
-    pub(super) fn owner_of(&self, run: &ActiveRun) -> Option<&OpenLesson> {
+    /// Whether this run is at one of the places of the lesson.
+    pub(super) fn owns(&self, run: &ActiveRun) -> bool {
+        self.owner_of(run).is_some()
+    }
+
+    /// The lesson at one of whose places this run is, in any view.
+    fn owner_of(&self, run: &ActiveRun) -> Option<&OpenLesson> {
         self.open.as_ref().filter(|open| open.owns(run))
     }
 
     fn lesson_of_mut(&mut self, run: &ActiveRun) -> Option<&mut OpenLesson> {
-        self.open.as_mut().filter(|open| !self.is_left && open.owns(run))
-    }
-
-    pub(super) fn leave(&mut self) {
-        self.stop_demo();
-        self.is_left = true;
+        self.open.as_mut().filter(|open| self.has_card && open.owns(run))
     }
 
     /// Opens the step that a link names.
@@ -344,16 +306,8 @@ impl Course {
     /// Opens the lesson of a file or a link, at this step.
     pub(super) fn open_own(&mut self, file: &str, step: usize, player: &mut Player) -> Result<(), Mistakes> {
         self.enter_own(file, player)?;
-        self.change_page(|open, tasks| {
-            open.begin_at_step(step, tasks, player);
-            open.set_speed(player);
-        });
+        self.change_open(|open| open.go_to_step(step, player));
         Ok(())
-    }
-
-    /// The file of the last lesson that somebody has made.
-    pub(super) fn own_file(&self) -> &str {
-        &self.own_file
     }
 
     /// The progress as a file.
@@ -371,57 +325,21 @@ impl Course {
         }))
     }
 
-    /// Returns the bookmark of the lesson to which this run belongs.
-    pub(super) fn bookmark(&self, run: &ActiveRun) -> Option<LessonBookmark> {
-        let open = self.owner_of(run)?;
-        let own_file = (open.unit == Unit::Own).then(|| self.own_file.clone());
-        Some(LessonBookmark {
-            unit: open.unit,
-            own_file,
-            state: open.attempt.state.clone(),
-            is_left: self.is_left,
-            unfinished: TasksOfLesson::new(),
-            unfinished_elsewhere: UnfinishedTasks::default(),
-        })
-    }
-
-    /// Opens the lesson of a bookmark at its step, with a new run that has the same judges as the saved one.
-    pub(super) fn resume(&mut self, bookmark: &LessonBookmark, player: &mut Player) -> Option<()> {
-        match &bookmark.own_file {
-            Some(file) => {
-                // Earlier versions kept the answers only in the bookmark.
-                let lessons = &mut self.syllabus.progress.lessons;
-                lessons.entry(name_of_own(file)).or_insert_with(|| bookmark.state.progress.clone());
-                self.enter_own(file, player).ok()?;
-            }
-            None => {
-                self.enter(bookmark.unit, player);
-            }
-        }
-        self.is_left = bookmark.is_left;
-        let open = self.open.as_mut().filter(|open| open.unit == bookmark.unit)?;
-        open.resume(bookmark.state.clone(), player)?;
-        if let Some(name) = open.name.clone() {
-            self.unfinished.add_missing(&UnfinishedTasks::of_lesson(name, bookmark.unfinished.clone()));
-        }
-        self.unfinished.add_missing(&bookmark.unfinished_elsewhere);
-        self.store_progress();
-        Some(())
-    }
-
-    /// Opens a lesson, at this step or where the student left it, or a question.
+    /// Opens a lesson or a question, at this step or where the student left it.
     fn open_unit(&mut self, unit: Unit, step: Option<usize>, player: &mut Player) {
-        let is_new = self.enter(unit, player);
-        self.change_page(|open, tasks| {
-            match step {
-                Some(step) => open.begin_at_step(step, tasks, player),
-                None if is_new => open.begin_at(open.attempt.position(), tasks, player),
-                None => open.return_to_run(tasks, player),
-            }
-            if is_new {
-                open.set_speed(player);
-            }
-        });
+        if self.enter(unit, player).is_none() {
+            return;
+        }
+        match step {
+            Some(step) => self.change_open(|open| open.go_to_step(step, player)),
+            None => self.return_to_lesson(player),
+        }
+    }
+
+    /// Goes on to another lesson or question. As within a lesson, each turn to a question asks it again.
+    fn turn_to_unit(&mut self, unit: Unit, player: &mut Player) {
+        let is_asked = !matches!(unit, Unit::Lesson(_)) && self.open().is_none_or(|open| open.unit != unit);
+        self.open_unit(unit, is_asked.then_some(0), player);
     }
 
     /// Does what the main button of the current page does.
@@ -434,7 +352,7 @@ impl Course {
             Action::Select(_) => self.change_open(|open| {
                 open.select(player);
             }),
-            Action::StartOver => self.change_page(|open, tasks| open.start_over(tasks, player)),
+            Action::StartOver => self.start_over(player),
             Action::Next => self.turn_page(player),
             Action::Answer => {}
         }
@@ -448,9 +366,9 @@ impl Course {
         let is_skipped =
             *unit != Unit::Own && attempt.lesson.cards.is_empty() && attempt.state.progress.said.is_none();
         if next < attempt.pages.len() && !is_skipped {
-            self.change_page(|open, tasks| open.go_to(next, tasks, player));
+            self.change_open(|open| open.go_to(next, player));
         } else if let Some(next) = self.syllabus.next(*unit) {
-            self.open_unit(next, None, player);
+            self.turn_to_unit(next, player);
         }
     }
 
@@ -468,35 +386,31 @@ impl Course {
         self.proceed(player);
     }
 
-    /// Opens a lesson or a question. Returns false if it was open, so that its run exists, or if there is none.
-    fn enter(&mut self, unit: Unit, player: &Player) -> bool {
-        self.is_left = false;
-        if self.open.as_ref().is_some_and(|open| open.unit == unit) {
-            return false;
+    /// Makes a lesson or a question the open one. Returns `None` if there is none.
+    fn enter(&mut self, unit: Unit, player: &mut Player) -> Option<()> {
+        if self.open.as_ref().is_none_or(|open| open.unit != unit) {
+            self.replace_lesson(unit, self.syllabus.lesson(unit)?, None, player);
         }
-        self.syllabus.lesson(unit).map(|lesson| self.replace_lesson(unit, lesson, player)).is_some()
+        Some(())
     }
 
     /// Opens a lesson that somebody has made.
-    fn enter_own(&mut self, file: &str, player: &Player) -> Result<(), Mistakes> {
+    fn enter_own(&mut self, file: &str, player: &mut Player) -> Result<(), Mistakes> {
         let lesson = Lesson::from_json(file)?;
         lesson.verify()?;
-        self.is_left = false;
-        self.own_file = file.to_owned();
         self.own_link = text_to_link(file).unwrap_or_default();
-        self.replace_lesson(Unit::Own, lesson, player);
+        self.replace_lesson(Unit::Own, lesson, Some(file), player);
         Ok(())
     }
 
     /// The name of a unit in the progress. `None` if its progress is not kept.
-    fn name(&self, unit: Unit) -> Option<String> {
-        if unit == Unit::Own { Some(name_of_own(&self.own_file)) } else { self.syllabus.name(unit) }
+    fn name(&self, unit: Unit, own_file: Option<&str>) -> Option<String> {
+        own_file.map(name_of_own).or_else(|| self.syllabus.name(unit))
     }
 
     /// Makes this lesson the open one, with its stored progress.
-    fn replace_lesson(&mut self, unit: Unit, lesson: Lesson, player: &Player) {
-        self.keep_unfinished_task(&player.run);
-        let name = self.name(unit);
+    fn replace_lesson(&mut self, unit: Unit, lesson: Lesson, own_file: Option<&str>, player: &mut Player) {
+        let name = self.name(unit, own_file);
         let progress = name.as_ref().map(|name| self.syllabus.progress_in(name)).unwrap_or_default();
         let mut attempt = Attempt::new(lesson, progress);
         // "Show everything" carries over between the lessons of the course, but not to or from a teacher's own lesson.
@@ -505,22 +419,19 @@ impl Course {
                 .open
                 .as_ref()
                 .is_some_and(|open| open.unit != Unit::Own && open.attempt.state.shows_everything);
-        // The run of the previous lesson now belongs to this one, so it is replaced like the run of an earlier page.
-        let run_id = self.open.as_ref().and_then(|open| open.run_id);
-        self.open = Some(OpenLesson::new(&self.syllabus, unit, name, attempt, run_id));
+        let open = OpenLesson::new(&self.syllabus, unit, name, own_file, attempt);
+        // The new attempt has not begun the run on the screen, so it must take even that from its bookmark.
+        if open.owns(&player.run) {
+            player.save();
+            player.run.place = Place::Unnamed;
+        }
+        self.open = Some(open);
     }
 
     /// Changes the open lesson, and keeps its progress.
     fn change_open(&mut self, change: impl FnOnce(&mut OpenLesson)) {
-        self.change_page(|open, _| change(open));
-    }
-
-    /// Like [`Course::change_open`], for a change that may leave a task or come to one.
-    fn change_page(&mut self, change: impl FnOnce(&mut OpenLesson, &mut UnfinishedTasks)) {
-        if !self.is_left
-            && let Some(open) = &mut self.open
-        {
-            change(open, &mut self.unfinished);
+        if let Some(open) = &mut self.open {
+            change(open);
             self.store_progress();
         }
     }
@@ -536,7 +447,7 @@ impl Course {
     /// is closed if that puts the student at another step.
     fn replace_progress(&mut self, progress: Progress) {
         self.syllabus.progress = progress;
-        let name = self.open.as_ref().and_then(|open| self.name(open.unit));
+        let name = self.open.as_ref().and_then(|open| self.name(open.unit, open.own_file.as_deref()));
         let Some(open) = self.open.as_mut().filter(|open| open.name.is_some()) else { return };
         let mut progress = self.syllabus.progress_in(name.as_deref().unwrap_or_default());
         if open.unit == Unit::Own {

@@ -10,17 +10,17 @@ use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Setup, World};
 use mini_raft_core::timeline::Timeline;
 use mini_raft_course::answer::{AnswerPart, is_same_answer};
-use mini_raft_course::attempt::{Attempt, AttemptState, Demo, NewRun, Page};
+use mini_raft_course::attempt::{Attempt, Demo, NewRun, Page};
 use mini_raft_course::decision::{Case, Consequence};
 use mini_raft_course::parts::Parts;
 use mini_raft_course::progress::LessonProgress;
-use mini_raft_course::reason::Reason;
 use mini_raft_course::syllabus::Syllabus;
 
 use super::answers::{CheckedChoice, checked_choices, in_words, right_answer, stored_answer};
-use super::unfinished_tasks::UnfinishedTasks;
-use crate::msg::{Selection, Unit};
-use crate::session::player::{Handover, NoticeView, Player, SLICE, Tone};
+use super::lesson_places::{LessonBookmark, place_name, run_of_lesson};
+use crate::msg::{Place, Selection, Unit};
+use crate::session::bookmark::{Bookmark, RunBookmark};
+use crate::session::player::{Destination, Handover, NoticeView, Player, SLICE, Tone};
 use crate::session::run::ActiveRun;
 use crate::session::speed::{SPEED_DEFAULT, speed_between};
 use crate::{i18n, text};
@@ -43,8 +43,10 @@ pub struct OpenLesson {
     pub consequence: Option<Consequence>,
     /// Its name in the progress. `None` if its progress is not kept.
     pub(super) name: Option<String>,
-    /// The id of the run that belongs to the lesson.
-    pub(super) run_id: Option<u64>,
+    /// The name of its places.
+    place_name: String,
+    /// The file of a teacher's lesson.
+    pub(super) own_file: Option<String>,
     /// The parts that earlier lessons have introduced.
     pub(super) parts_before: Parts,
     /// The demonstration that plays, or that the student has paused.
@@ -68,8 +70,8 @@ impl OpenLesson {
         syllabus: &Syllabus,
         unit: Unit,
         name: Option<String>,
+        own_file: Option<&str>,
         attempt: Attempt,
-        run_id: Option<u64>,
     ) -> OpenLesson {
         let lesson = &attempt.lesson;
         let asks_for_one_node = !lesson.cards.is_empty()
@@ -85,8 +87,9 @@ impl OpenLesson {
             right: None,
             run_of_question: OnceCell::new(),
             choices: RefCell::default(),
+            place_name: place_name(unit, name.as_deref()),
             name,
-            run_id,
+            own_file: own_file.map(str::to_owned),
             demo: None,
             usual_speed: SPEED_DEFAULT,
             selection: None,
@@ -147,46 +150,25 @@ impl OpenLesson {
         &self.attempt.state.progress
     }
 
-    /// Shows the page at this position, and pauses. The run is replaced if the page needs another one.
-    pub(super) fn go_to(&mut self, position: usize, tasks: &mut UnfinishedTasks, player: &mut Player) {
-        self.attempt.go_to(position);
-        self.demo = None;
-        self.selection = Some(Selection::Nothing);
-        if self.right.is_none() {
-            self.reveal_answer_if_due();
-        }
-        if !self.owns(&player.run) || self.attempt.needs_new_run(player.run.present()) {
-            self.replace_run(tasks, player);
+    /// Shows the page at this position, and pauses. A task has the run that the student has left there. Any other page
+    /// gets a new run if it needs one.
+    pub(super) fn go_to(&mut self, position: usize, player: &mut Player) {
+        self.turn_to(position);
+        if let Page::Task(_) = self.attempt.page() {
+            self.go_to_task(player);
+        } else if !self.owns(&player.run) || self.attempt.needs_new_run(player.run.present()) {
+            let run = self.attempt.begin_run();
+            if !self.is_on_screen(&run, player) {
+                self.show_run(run, Destination::Place(self.place_of_page()), player);
+            }
         }
         player.set_playing(false);
         self.judge(player);
     }
 
-    /// Shows the page at this position with a new run, or with the student's work if it is an unfinished task.
-    pub(super) fn begin_at(&mut self, position: usize, tasks: &mut UnfinishedTasks, player: &mut Player) {
-        self.keep_unfinished_task(tasks, &player.run);
-        self.attempt.go_to(position);
-        self.begin_or_go_on(tasks, player);
-    }
-
-    /// The name of the lesson and the number of the task, if this is the lesson's run of a task that can still be solved.
-    pub(super) fn unfinished_task(&self, run: &ActiveRun) -> Option<(&str, usize)> {
-        if !self.owns(run) {
-            return None;
-        }
-        Some((self.name.as_deref()?, self.attempt.unfinished_task(run.present())?))
-    }
-
-    /// Keeps a run that leaves the screen, if it is that of an unfinished task.
-    pub(super) fn keep_unfinished_task(&self, tasks: &mut UnfinishedTasks, run: &ActiveRun) {
-        if let Some((lesson, task)) = self.unfinished_task(run) {
-            tasks.keep(lesson, task, run);
-        }
-    }
-
     /// Shows the step that a link names. If the lesson is shorter, shows its last page, and says so.
-    pub(super) fn begin_at_step(&mut self, step: usize, tasks: &mut UnfinishedTasks, player: &mut Player) {
-        self.begin_at(self.attempt.first_page_of(step), tasks, player);
+    pub(super) fn go_to_step(&mut self, step: usize, player: &mut Player) {
+        self.go_to(self.attempt.first_page_of(step), player);
         let last = self.progress().at;
         if step > last {
             player
@@ -196,9 +178,9 @@ impl OpenLesson {
     }
 
     /// Goes on after a page was played to its end: selects what it is about, or else turns it.
-    pub(super) fn lead_on(&mut self, tasks: &mut UnfinishedTasks, player: &mut Player) {
+    pub(super) fn lead_on(&mut self, player: &mut Player) {
         if matches!(self.attempt.page(), Page::Card(_) | Page::Question) && !self.select(player) {
-            self.go_to(self.attempt.position() + 1, tasks, player);
+            self.go_to(self.attempt.position() + 1, player);
         }
     }
 
@@ -209,25 +191,40 @@ impl OpenLesson {
         true
     }
 
-    /// Begins the current page again. On the last page, that is the whole lesson.
-    pub(super) fn start_over(&mut self, tasks: &mut UnfinishedTasks, player: &mut Player) {
+    /// Begins the page again to which the run on the screen belongs.
+    pub(super) fn start_over(&mut self, player: &mut Player) {
         let hints = self.attempt.state.hints;
-        let mut position = self.attempt.position();
-        if self.attempt.page() == Page::Idea {
-            position = 0;
-            if let Some(name) = &self.name {
-                tasks.discard_lesson(name);
+        let position = match player.run.place {
+            Place::Task { task, .. } => self.position_of_task(task),
+            _ => self.attempt.position(),
+        };
+        self.attempt.go_to(position);
+        self.attempt.state.hints = hints;
+        let run = self.attempt.begin_run();
+        self.show_run(run, Destination::Replacement, player);
+    }
+
+    /// Replaces the run of each task that was begun, and shows the first page.
+    pub(super) fn restart_lesson(&mut self, player: &mut Player) {
+        for task in 0..self.attempt.lesson.tasks.len() {
+            let place = self.place_of_task(task);
+            if player.run.place == place || player.places.has(&place) {
+                self.go_to(self.position_of_task(task), player);
+                self.start_over(player);
             }
         }
-        self.attempt.go_to(position);
-        self.begin_run(player);
-        self.attempt.state.hints = hints;
+        self.turn_to(0);
+        let run = self.attempt.begin_run();
+        self.show_run(run, Destination::Place(self.place_of_page()), player);
     }
 
     /// Begins the current task again with these settings. Returns false if the task does not allow them.
     pub(super) fn begin_task_with(&mut self, setup: &Setup, player: &mut Player) -> bool {
         let Some(run) = self.attempt.begin_task_with(setup) else { return false };
-        self.show_run(run, player);
+        let mut run = self.active_run(run);
+        run.is_touched = true;
+        self.hand_over(run, Destination::Replacement, player);
+        self.judge(player);
         true
     }
 
@@ -256,8 +253,9 @@ impl OpenLesson {
         true
     }
 
+    /// Whether this run is at the place of the lesson, or of one of its tasks.
     pub(super) fn owns(&self, run: &ActiveRun) -> bool {
-        self.run_id == Some(run.id())
+        run.place.lesson() == Some(&self.place_name)
     }
 
     /// Judges the current card or task if the lesson's run is on the screen. Returns whether the verdict has changed.
@@ -267,14 +265,12 @@ impl OpenLesson {
             player.revision += 1;
             self.is_just_met = self.attempt.met_at().is_some() && player.is_playing();
         }
-        self.pause_if_just_lost(player);
         has_changed
     }
 
     /// Stops where a task is lost, because only that moment shows why.
-    fn pause_if_just_lost(&mut self, player: &mut Player) {
-        let is_lost = self.owns(&player.run)
-            && matches!(self.attempt.page(), Page::Task(_))
+    pub(super) fn pause_if_just_lost(&mut self, player: &mut Player) {
+        let is_lost = matches!(self.attempt.page(), Page::Task(_))
             && matches!(self.attempt.standing(player.run.present()), Some(Standing::Failed(_)));
         let was_lost = std::mem::replace(&mut self.is_lost, is_lost);
         if is_lost && !was_lost && self.demo.is_none() && !player.run.is_by_hand() {
@@ -313,53 +309,48 @@ impl OpenLesson {
         }
     }
 
-    /// Returns to the state of a bookmark. If the course keeps the progress, that has the newer answers.
-    pub(super) fn resume(&mut self, mut state: AttemptState, player: &mut Player) -> Option<()> {
+    /// Returns to a saved run of this lesson, and to its page. Returns `None`, and stays, if they do not fit the lesson.
+    pub(super) fn resume(&mut self, place: Place, saved: RunBookmark, player: &mut Player) -> Option<()> {
+        let mut state = saved.lesson.as_ref()?.state.clone();
+        if place.lesson() != Some(&self.place_name) {
+            return None;
+        }
+        // If the course keeps the progress, that has the newer answers.
         if self.name.is_some() {
             state.progress = LessonProgress { at: state.progress.at, ..self.progress().clone() };
         }
-        let run = self.attempt.resume(state)?;
+        let before = self.attempt.state.clone();
+        let start = self.attempt.resume(state)?;
+        if self.replay(place, saved, start, player).is_none() {
+            self.attempt.state = before;
+            return None;
+        }
         self.reveal_answer_if_due();
-        self.hand_over(run, player);
-        self.set_speed(player);
         Some(())
     }
 
-    /// Begins the run again, at the moment at which the student needs it for the current page.
-    fn begin_run(&mut self, player: &mut Player) {
-        let run = self.attempt.begin_run();
-        self.show_run(run, player);
-    }
-
-    /// Begins the run of the current page. An unfinished task goes on where the student left it.
-    fn begin_or_go_on(&mut self, tasks: &mut UnfinishedTasks, player: &mut Player) {
-        self.begin_run(player);
-        if let Some(name) = &self.name
-            && let Page::Task(task) = self.attempt.page()
+    /// Returns to the current step, with its page and its run as the student left them.
+    pub(super) fn return_to_run(&mut self, player: &mut Player) {
+        if self.owns(&player.run) {
+            return;
+        }
+        // The last page may have the run of any task.
+        let mut places = vec![Place::Lesson(self.place_name.clone())];
+        places.extend((0..self.attempt.lesson.tasks.len()).map(|task| self.place_of_task(task)));
+        let is_task = matches!(self.attempt.page(), Page::Task(_));
+        if !is_task
+            && let Some(place) = places.into_iter().rfind(|place| self.is_left_at_current_step(place, player))
+            && let Some(mut saved) = player.places.take(&place).and_then(Bookmark::into_run)
         {
-            tasks.restore(name, task, player);
-        }
-    }
-
-    /// Returns to the run of the lesson, as the student left it if that is still known. An open question shows its own
-    /// run again, which another view may have changed.
-    pub(super) fn return_to_run(&mut self, tasks: &mut UnfinishedTasks, player: &mut Player) {
-        if !self.owns(&player.run) {
-            match player.previous_run_id() {
-                Some(id) if self.run_id == Some(id) => player.return_to_previous(),
-                _ => {
-                    self.begin_or_go_on(tasks, player);
-                    self.set_speed(player);
-                }
+            // "Show everything" belongs to the course, and not to a run.
+            if let Some(lesson) = &mut saved.lesson {
+                lesson.state.shows_everything = self.attempt.state.shows_everything;
+            }
+            if self.resume(place, saved, player).is_some() {
+                return;
             }
         }
-        if self.attempt.waits_for_answer() {
-            let run = self.attempt.begin_run();
-            if !is_same_moment(&run.timeline, player.run.timeline()) {
-                self.show_run(run, player);
-            }
-        }
-        self.judge(player);
+        self.go_to(self.attempt.position(), player);
     }
 
     /// Goes on with a demonstration that the student has paused, or else begins one.
@@ -375,7 +366,11 @@ impl OpenLesson {
     /// has moved it, it first returns to the beginning of the page.
     pub(super) fn demonstrate(&mut self, player: &mut Player) {
         let run = self.attempt.rewind();
-        self.show_unless_same(run, player);
+        // The solution of a task must not get into a run that has the student's work.
+        let is_attempt = matches!(self.attempt.page(), Page::Task(_)) && player.run.is_touched;
+        if is_attempt || !self.is_on_screen(&run, player) {
+            self.show_run(run, self.destination_of_rewind(), player);
+        }
         self.demo = Some(self.attempt.demonstrate(player.run.present()));
         player.set_playing(true);
     }
@@ -387,7 +382,7 @@ impl OpenLesson {
         let steps = choice.steps.clone();
         let until = choice.shown_at;
         let run = self.attempt.rewind();
-        self.show_run(run, player);
+        self.show_run(run, self.destination_of_rewind(), player);
         self.demo = Some(Demo::new(player.run.present(), steps, until));
         player.set_playing(true);
     }
@@ -400,64 +395,112 @@ impl OpenLesson {
         }
         let run = self.attempt.begin_consequence(consequence);
         let until = consequence.scenario.until;
-        self.hand_over(run, player);
+        self.hand_over(self.active_run(run), self.destination_of_rewind(), player);
         self.demo = Some(Demo::new(player.run.present(), Vec::new(), until));
         player.set_playing(true);
     }
 
-    /// Sets the speed at which the longest wait in the present run takes some seconds.
-    pub(super) fn set_speed(&mut self, player: &mut Player) {
-        self.usual_speed =
-            (SPEED_FACTOR * speed_between(self.attempt.waits().into_iter())).max(SPEED_DEFAULT);
-        player.playback.set_speed(self.usual_speed);
+    pub(super) fn bookmark(&self) -> LessonBookmark {
+        LessonBookmark { unit: self.unit, own_file: self.own_file.clone(), state: self.attempt.state.clone() }
     }
 
-    /// Shows the run that the current page needs. An unfinished task is kept, and goes on when its page returns.
-    fn replace_run(&mut self, tasks: &mut UnfinishedTasks, player: &mut Player) {
-        if let Page::Task(_) = self.attempt.page() {
-            self.begin_at(self.attempt.position(), tasks, player);
+    fn turn_to(&mut self, position: usize) {
+        self.attempt.go_to(position);
+        self.demo = None;
+        self.selection = Some(Selection::Nothing);
+        if self.right.is_none() {
+            self.reveal_answer_if_due();
+        }
+    }
+
+    /// Shows the run of the current task: solved, lost or shown, if the student has left it so.
+    fn go_to_task(&mut self, player: &mut Player) {
+        let place = self.place_of_page();
+        if player.run.place == place {
             return;
         }
-        self.keep_unfinished_task(tasks, &player.run);
+        let had_run = player.places.has(&place);
+        if let Some(saved) = player.places.take(&place).and_then(Bookmark::into_run) {
+            let start = self.attempt.begin_run();
+            if let Some(lesson) = &saved.lesson {
+                self.attempt.state.was_shown = lesson.state.was_shown;
+                self.attempt.state.hints = lesson.state.hints;
+            }
+            if self.replay(place.clone(), saved, start, player).is_some() {
+                return;
+            }
+        }
         let run = self.attempt.begin_run();
-        self.show_unless_same(run, player);
-    }
-
-    fn show_unless_same(&mut self, run: NewRun, player: &mut Player) {
-        if run.is_other_run
-            || !self.owns(&player.run)
-            || !is_same_moment(&run.timeline, player.run.timeline())
-        {
-            self.show_run(run, player);
+        self.show_run(run, Destination::Place(place), player);
+        if had_run {
+            player.notices.show(NoticeView::short(Tone::Bad, text::share::BOOKMARK_LOST.get()));
         }
     }
 
-    fn show_run(&mut self, run: NewRun, player: &mut Player) {
-        if run.is_other_run {
-            self.set_speed(player);
+    fn replay(&mut self, place: Place, saved: RunBookmark, start: NewRun, player: &mut Player) -> Option<()> {
+        let speed = self.speed_of_run();
+        saved.replay(place, self.active_run(start), speed, player)?;
+        self.usual_speed = speed;
+        self.demo = None;
+        self.judge(player);
+        Some(())
+    }
+
+    fn is_left_at_current_step(&self, place: &Place, player: &Player) -> bool {
+        let lesson = player.places.get(place).and_then(Bookmark::into_run).and_then(|run| run.lesson);
+        lesson.is_some_and(|lesson| lesson.state.progress.at == self.progress().at)
+    }
+
+    fn place_of_page(&self) -> Place {
+        match self.attempt.page() {
+            Page::Task(task) => self.place_of_task(task),
+            _ => Place::Lesson(self.place_name.clone()),
         }
-        self.hand_over(run, player);
+    }
+
+    fn place_of_task(&self, task: usize) -> Place {
+        Place::Task { lesson: self.place_name.clone(), task }
+    }
+
+    fn position_of_task(&self, task: usize) -> usize {
+        let position = self.attempt.pages.iter().position(|page| *page == Page::Task(task));
+        position.unwrap_or(self.attempt.position())
+    }
+
+    /// Undo brings back the student's attempt at a task. The runs of the other pages belong to the lesson's script.
+    fn destination_of_rewind(&self) -> Destination {
+        match self.place_of_page() {
+            Place::Task { .. } => Destination::Replacement,
+            place => Destination::Place(place),
+        }
+    }
+
+    /// The speed at which the longest wait in the run of the current page takes some seconds.
+    fn speed_of_run(&self) -> f64 {
+        (SPEED_FACTOR * speed_between(self.attempt.waits().into_iter())).max(SPEED_DEFAULT)
+    }
+
+    fn is_on_screen(&self, run: &NewRun, player: &Player) -> bool {
+        !run.is_other_run && self.owns(&player.run) && is_same_moment(&run.timeline, player.run.timeline())
+    }
+
+    fn show_run(&mut self, run: NewRun, destination: Destination, player: &mut Player) {
+        let needs_own_speed = run.is_other_run || !self.owns(&player.run);
+        self.hand_over(self.active_run(run), destination, player);
+        if needs_own_speed {
+            self.usual_speed = self.speed_of_run();
+            player.playback.set_speed(self.usual_speed);
+        }
         self.judge(player);
     }
 
-    /// Gives the player a new run, paused, and makes it the lesson's own. The lesson's old run is dropped, unless
-    /// the student has changed it in another view.
-    fn hand_over(&mut self, run: NewRun, player: &mut Player) {
-        let handover = Handover {
-            drops_old_run: self.owns(&player.run) && !player.run.is_changed_outside_learn,
-            resets_breakpoints: true,
-            is_paused: true,
-            speed: None,
-        };
-        let mut run = ActiveRun::new(run.scenario, run.timeline, run.events);
-        run.sites = self.attempt.sites().to_vec();
-        run.teaches_voting_rule =
-            self.attempt.lesson.guide.cards.iter().any(|page| page.shows == Some(Reason::VotingRule));
-        // The numbers matter only to sessions. In other lessons, they would be one more thing to explain.
-        run.has_request_numbers = self.attempt.is_about_sessions();
-        player.begin(if self.attempt.has_run_of_task() { run.with_moves() } else { run }, handover);
-        player.run.credit_steps_to_lesson();
-        self.run_id = Some(player.run.id());
+    fn active_run(&self, run: NewRun) -> ActiveRun {
+        run_of_lesson(&self.attempt, run, self.bookmark())
+    }
+
+    /// Gives the player a new run, paused.
+    fn hand_over(&mut self, run: ActiveRun, destination: Destination, player: &mut Player) {
+        player.begin(run, Handover { destination, resets_breakpoints: true, is_paused: true, speed: None });
         self.demo = None;
     }
 

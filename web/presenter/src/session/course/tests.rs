@@ -19,7 +19,8 @@ fn note(course: &mut Course, change: impl FnOnce(&mut LessonProgress)) {
 fn tab(storage: &str, unit: Unit) -> Course {
     let mut course = Course::default();
     assert_eq!(course.sync(storage), None, "reading changes nothing");
-    course.enter(unit, &session().player);
+    course.enter(unit, &mut session().player);
+    course.has_card = true;
     course
 }
 

@@ -161,6 +161,10 @@ impl LiveCluster {
         Ok(())
     }
 
+    pub(super) fn stop_watching(&mut self) {
+        self.feed = None;
+    }
+
     /// Stops watching if the new run does not come from the cluster.
     pub(super) fn on_new_run(&mut self, run: &ActiveRun) {
         if self.feed.as_ref().is_some_and(|feed| feed.run_id != Some(run.id())) {

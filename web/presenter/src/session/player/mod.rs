@@ -26,8 +26,9 @@ pub use self::notices::{NoticeView, Notices, Offer, Tone};
 pub(super) use self::pace::{pace, pace_of_task};
 pub use self::playback::Playback;
 pub use self::stage::{Movement, StageLayout};
-pub(super) use self::switch_run::Handover;
-use self::switch_run::PreviousRun;
+use self::switch_run::LeftRecording;
+pub(super) use self::switch_run::{Destination, Handover, KeptRun};
+use super::places::Places;
 use super::run::ActiveRun;
 use crate::analysis::announcements::Announcement;
 use crate::analysis::news::only_steers_move;
@@ -70,7 +71,11 @@ pub struct Player {
     key_moments: KeyMoments,
     /// Whether the user has seen the result of the scenario.
     is_result_shown: bool,
-    previous: Option<PreviousRun>,
+    /// The runs that are not on the screen.
+    pub(super) places: Places,
+    /// The run that has just left the screen, until the user is told that it is kept.
+    pub(super) kept_run: Option<KeptRun>,
+    left_recording: Option<LeftRecording>,
     last_run_id: u64,
     /// The number of past events at the last change of `revision`.
     event_count: u64,
@@ -96,7 +101,9 @@ impl Player {
         let playback = Playback::new(speed);
         let seed = free_play.setup.seed;
         let mut run = ActiveRun::start(free_play, Some(0), seed, playback.speed());
+        let mut places = Places::default();
         run.id = 1;
+        run.place = places.new_place();
         let mut player = Player {
             last_run_id: run.id,
             run,
@@ -110,7 +117,9 @@ impl Player {
             switch_count: 0,
             key_moments: KeyMoments::default(),
             is_result_shown: false,
-            previous: None,
+            places,
+            kept_run: None,
+            left_recording: None,
             event_count: 0,
             changes: Changes::default(),
         };

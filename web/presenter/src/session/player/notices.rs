@@ -51,6 +51,11 @@ impl Notices {
         self.is_refusal_english
     }
 
+    /// Whether the current notice has a button that sends this message.
+    pub(super) fn offers(&self, msg: &Msg) -> bool {
+        self.notice.view.offers.iter().any(|offer| offer.msgs.contains(msg))
+    }
+
     /// Shows a notice in place of the current one.
     pub(in crate::session) fn show(&mut self, notice: NoticeView) {
         self.notice =
@@ -58,7 +63,7 @@ impl Notices {
     }
 
     /// Shows a notice together with the current one, which may be just as new.
-    pub(super) fn append(&mut self, notice: NoticeView) {
+    pub(in crate::session) fn append(&mut self, notice: NoticeView) {
         if self.notice.view.title.is_empty() {
             self.show(notice);
             return;

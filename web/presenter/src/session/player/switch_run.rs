@@ -1,32 +1,29 @@
-//! Replaces the run on the screen. The previous run is kept if the user has changed it, or if it is a message
-//! log, so that a click on another scenario loses nothing.
+//! Puts another run on the screen. The run that leaves is stored at its place, or among that place's replaced runs.
 
 use mini_raft_core::scenario::Scenario;
 use mini_raft_course::sites::Site;
 
-use super::{Announcer, Breakpoints, Changes, KeyMoments, NoticeView, Player, SIMULATE_EVENTS_MAX, Tone};
-use crate::message_log::MessageLog;
-use crate::msg::{Breakpoint, LibraryMsg};
+use super::{Announcer, Breakpoints, Changes, KeyMoments, Player};
+use crate::msg::{LibraryMsg, Place};
+use crate::session::bookmark::{Bookmark, RunBookmark};
+use crate::session::replaced_runs::ReplacedRuns;
 use crate::session::run::ActiveRun;
-use crate::text::branches::{KEPT, RETURN};
-use crate::text::message_log;
 
-/// A run that another one has replaced, as the user left it.
-pub(super) struct PreviousRun {
-    run: ActiveRun,
-    breakpoints: Vec<Breakpoint>,
-    speed: f64,
-    /// The id of the run that has taken its place.
-    replaced_by: u64,
-    /// Whether the user has been told that it is kept.
-    is_announced: bool,
+/// Where a new run goes.
+#[derive(Default)]
+pub(in crate::session) enum Destination {
+    #[default]
+    NewPlace,
+    /// This place, whose earlier runs are discarded.
+    Place(Place),
+    /// The place of the run on the screen, which Undo can bring back.
+    Replacement,
 }
 
-/// What changes with the run. By default, nothing else does.
-#[derive(Clone, Copy, Default)]
+/// What changes with the run. By default, it gets a new place, and nothing else changes.
+#[derive(Default)]
 pub(in crate::session) struct Handover {
-    /// Whether the old run is dropped even if the user has changed it.
-    pub(in crate::session) drops_old_run: bool,
+    pub(in crate::session) destination: Destination,
     /// Whether the break-points become the default ones.
     pub(in crate::session) resets_breakpoints: bool,
     /// Whether the run begins paused. What has happened in it so far then meets no break-point.
@@ -34,48 +31,66 @@ pub(in crate::session) struct Handover {
     pub(in crate::session) speed: Option<f64>,
 }
 
+/// A run that has left the screen, and that the user may miss.
+pub(in crate::session) enum KeptRun {
+    /// A touched run has stayed at this place.
+    Left(Place),
+    /// A message log has stayed at this place.
+    Log(Place),
+    /// A touched run was replaced.
+    Replaced,
+}
+
+/// A recording or a message log that has left the screen. It is too large for a bookmark.
+pub(super) struct LeftRecording {
+    run: ActiveRun,
+    speed: f64,
+}
+
 impl Player {
-    /// The id of the run to which the user can return, if there is one.
-    pub fn previous_run_id(&self) -> Option<u64> {
-        self.previous.as_ref().map(|previous| previous.run.id)
-    }
-
-    /// That run.
-    pub(in crate::session) fn previous_run(&self) -> Option<&ActiveRun> {
-        self.previous.as_ref().map(|previous| &previous.run)
-    }
-
-    /// The message log that that run plays.
-    pub(in crate::session) fn previous_log(&self) -> Option<&MessageLog> {
-        self.previous.as_ref()?.run.message_log.as_deref()
-    }
-
-    /// Starts another scenario, with its own seed, speed and break-points.
+    /// Starts another scenario at a new place, with its own seed, speed and break-points.
     pub(in crate::session) fn load(&mut self, scenario: Scenario, library_index: Option<usize>) {
+        self.load_at(Destination::NewPlace, scenario, library_index);
+    }
+
+    pub(in crate::session) fn load_at(
+        &mut self,
+        destination: Destination,
+        scenario: Scenario,
+        library_index: Option<usize>,
+    ) {
         let seed = scenario.setup.seed;
         let speed = self.playback.initial_speed(&scenario, library_index);
-        let handover = Handover { resets_breakpoints: true, speed: Some(speed), ..Handover::default() };
+        let handover =
+            Handover { destination, resets_breakpoints: true, is_paused: false, speed: Some(speed) };
         self.begin(ActiveRun::start(scenario, library_index, seed, speed), handover);
     }
 
     /// Starts the present scenario again.
     pub(in crate::session) fn restart(&mut self, seed: u64) {
         let scenario = self.run.scenario.clone();
-        self.begin_again(ActiveRun::start(scenario, self.run.library_index, seed, self.playback.speed()));
+        let mut run = ActiveRun::start(scenario, self.run.library_index, seed, self.playback.speed());
+        run.is_touched = seed != self.run.seed;
+        self.begin_again(run);
     }
 
     /// Starts the present scenario with other settings. For the user it is still the same scenario, so it keeps the speed
     /// and the break-points.
     pub(in crate::session) fn restart_as(&mut self, scenario: Scenario) {
         let seed = scenario.setup.seed;
-        self.begin_again(ActiveRun::start(scenario, None, seed, self.playback.speed()));
+        let mut run = ActiveRun::start(scenario, None, seed, self.playback.speed());
+        run.is_touched = true;
+        self.begin_again(run);
     }
 
-    fn begin_again(&mut self, mut run: ActiveRun) {
-        if run.scenario.setup.nodes == self.run.scenario.setup.nodes {
-            run.sites.clone_from(&self.run.sites);
+    /// Where a scenario goes that is to replace the run on the screen. Only a lesson puts runs at its own places, and
+    /// Undo could not bring back a recording.
+    pub(in crate::session) fn destination_of_restart(&self) -> Destination {
+        if self.run.place.lesson().is_some() || self.run.is_recording() {
+            Destination::NewPlace
+        } else {
+            Destination::Replacement
         }
-        self.begin(run, Handover::default());
     }
 
     /// Lets the servers of the run that has just begun stand in these sites.
@@ -85,24 +100,17 @@ impl Player {
         self.stage.measure(self.run.world());
     }
 
-    /// Whether Undo returns to the previous run, because the last thing that the user did was to replace it by this
-    /// one. In a lecture, a press too many is common, so there Undo takes back only *Start over*.
-    pub(crate) fn undo_leaves_run(&self) -> bool {
-        let Some(previous) = &self.previous else { return false };
-        let run = &self.run;
-        let has_work = run.branches().can_undo() || run.branches().can_redo() || run.was_changed();
-        let is_direct_successor = previous.replaced_by == run.id;
-        is_direct_successor && !has_work && (!run.began_by_hand || previous.run.scenario == run.scenario)
-    }
-
     /// Plays a new run.
     pub(in crate::session) fn begin(&mut self, mut run: ActiveRun, handover: Handover) {
-        self.last_run_id += 1;
-        run.id = self.last_run_id;
-        let old = self.swap_run(run);
-        if !handover.drops_old_run {
-            self.keep_if_changed(old);
+        match handover.destination {
+            Destination::NewPlace => run.place = self.places.new_place(),
+            Destination::Place(place) => {
+                self.places.forget(&place);
+                run.place = place;
+            }
+            Destination::Replacement => self.keep_for_undo(&mut run),
         }
+        self.swap_run(run);
         if handover.resets_breakpoints {
             self.breakpoints = Breakpoints::default();
         }
@@ -116,57 +124,78 @@ impl Player {
         self.announcer = Announcer::default();
     }
 
-    /// Returns to the previous run, at the moment where the user left it, and pauses. The present run is kept in turn.
-    pub(in crate::session) fn return_to_previous(&mut self) {
-        let Some(PreviousRun { run, breakpoints, speed, .. }) = self.previous.take() else { return };
-        let old = self.swap_run(run);
-        self.keep_if_changed(old);
-        self.breakpoints.list = breakpoints;
+    /// Shows a run at the moment at which the user has left it, and pauses.
+    pub(in crate::session) fn resume(&mut self, run: ActiveRun, speed: f64) {
+        self.swap_run(run);
+        self.breakpoints = Breakpoints::default();
         self.playback.set_speed(speed);
         self.set_playing(false);
-        self.event_count = self.run.event_count();
-        self.announcer = Announcer::default();
-        self.announce_moment();
-        self.is_result_shown = self.run.now() >= self.run.scenario.until;
-    }
-
-    pub(in crate::session) fn forget_previous_run(&mut self) {
-        self.previous = None;
-    }
-
-    /// Turns a run that has just begun into the saved one. Returns `None` if the text has no branches of such a run.
-    pub(in crate::session) fn restore_run(
-        &mut self,
-        scenario: Scenario,
-        seed: u64,
-        branches: &str,
-    ) -> Option<()> {
-        // Another version of a lesson may have saved a run with other logs or steps, which its pages do not fit.
-        let own = &self.run.scenario;
-        // The run that shows a wrong decision leaves out a rule, and has steps of its own.
-        let has_other_steps = scenario.setup.without == own.setup.without && scenario.steps != own.steps;
-        if scenario.setup.initial != own.setup.initial || has_other_steps {
-            return None;
-        }
-        let run = self.run.restored(scenario, seed, branches, SIMULATE_EVENTS_MAX)?;
-        self.swap_run(run);
-        self.set_playing(false);
         self.enter_branch(self.run.now());
+        self.announcer = Announcer::default();
         self.is_result_shown = self.run.now() >= self.run.scenario.until;
-        Some(())
     }
 
-    /// Tells the user once that the previous run is kept.
-    pub(in crate::session) fn announce_previous_run(&mut self) {
-        let Some(previous) = self.previous.as_mut().filter(|previous| !previous.is_announced) else { return };
-        previous.is_announced = true;
-        let kept = if previous.run.message_log.is_some() { message_log::KEPT } else { KEPT };
-        let notice = NoticeView::short(Tone::Plain, kept.get());
-        self.notices.append(notice.offering(RETURN.to_string(), vec![LibraryMsg::ReturnToPrevious.into()]));
+    /// Shows the recording of this place again. Returns false unless it is the last one that has left the screen.
+    pub(in crate::session) fn resume_recording(&mut self, place: &Place) -> bool {
+        let Some(left) = self.left_recording.take_if(|left| left.run.place == *place) else { return false };
+        self.resume(left.run, left.speed);
+        true
     }
 
-    /// Puts a run on the screen, resets what belonged to the old one, and returns that.
-    fn swap_run(&mut self, run: ActiveRun) -> ActiveRun {
+    /// Stores the run on the screen at its place.
+    pub(in crate::session) fn save(&mut self) {
+        self.save_as_playing(self.is_playing());
+    }
+
+    /// Like [`Player::save`], but says whether the run is to play when it returns.
+    pub(in crate::session) fn save_as_playing(&mut self, is_playing: bool) {
+        let place = &self.run.place;
+        if matches!(place, Place::Cluster | Place::Unnamed) || self.places.is_changed_elsewhere(place) {
+            return;
+        }
+        let mut bookmark = Bookmark::of(self);
+        if let Bookmark::Run(run) = &mut bookmark {
+            run.playing = is_playing;
+        }
+        self.places.put(place, &bookmark);
+    }
+
+    /// Stores the run at its place, and goes on with a copy at a new one.
+    pub(in crate::session) fn go_on_with_copy(&mut self) {
+        self.save();
+        self.run.place = self.places.new_place();
+        self.run.is_touched = false;
+        self.run.replaced = ReplacedRuns::default();
+    }
+
+    fn begin_again(&mut self, mut run: ActiveRun) {
+        if run.scenario.setup.nodes == self.run.scenario.setup.nodes {
+            run.sites.clone_from(&self.run.sites);
+        }
+        run.opened_from = self.run.lesson_to_return_to().cloned();
+        self.begin(run, Handover { destination: self.destination_of_restart(), ..Handover::default() });
+    }
+
+    /// Gives a new run the place of the one on the screen. That one is kept unless the new run merely repeats it.
+    fn keep_for_undo(&mut self, new: &mut ActiveRun) {
+        let old = (self.run.is_touched || new.is_touched).then(|| RunBookmark::of(self));
+        new.place = self.run.place.clone();
+        new.replaced = std::mem::take(&mut self.run.replaced);
+        new.replaced.push(old);
+        // The second click of a double click must not take the notice away.
+        if self.run.is_touched || self.notices.offers(&LibraryMsg::ReturnToReplaced.into()) {
+            self.kept_run = Some(KeptRun::Replaced);
+        }
+    }
+
+    /// Puts a run on the screen, stores the old one if it has another place, and resets what belonged to it.
+    fn swap_run(&mut self, mut run: ActiveRun) {
+        if run.place != self.run.place {
+            self.save();
+            self.note_left_place(&run);
+        }
+        self.last_run_id += 1;
+        run.id = self.last_run_id;
         self.notices.dismiss();
         self.notices.clear_refusal();
         self.stage.clear_fading();
@@ -178,18 +207,21 @@ impl Player {
         self.is_result_shown = false;
         self.switch_count += 1;
         self.changes = Changes { new_run: true, ..Changes::default() };
-        std::mem::replace(&mut self.run, run)
+        let old = std::mem::replace(&mut self.run, run);
+        if old.is_recording() && old.place != Place::Cluster {
+            self.left_recording = Some(LeftRecording { run: old, speed: self.playback.speed() });
+        }
     }
 
-    /// Keeps a run that has left the screen, so that the user can return to it: a changed simulation, or a message log.
-    fn keep_if_changed(&mut self, run: ActiveRun) {
-        // A student opens one log after another, and needs no way back to the last one.
-        let is_left_log = run.message_log.is_some() && self.run.message_log.is_none();
-        if is_left_log || (!run.is_recording() && run.was_changed()) {
-            let breakpoints = self.breakpoints.list.clone();
-            let speed = self.playback.speed();
-            let replaced_by = self.run.id;
-            self.previous = Some(PreviousRun { run, breakpoints, speed, replaced_by, is_announced: false });
+    fn note_left_place(&mut self, new: &ActiveRun) {
+        let old = &self.run;
+        self.kept_run.take_if(|kept| matches!(kept, KeptRun::Replaced));
+        // A student goes from page to page, or from log to log, and needs no way back to the last one.
+        let stays_in_course = old.place.lesson().is_some() && new.place.lesson().is_some();
+        if old.message_log.is_some() && new.message_log.is_none() {
+            self.kept_run = Some(KeptRun::Log(old.place.clone()));
+        } else if old.is_touched && !stays_in_course && old.place != Place::Unnamed {
+            self.kept_run = Some(KeptRun::Left(old.place.clone()));
         }
     }
 }

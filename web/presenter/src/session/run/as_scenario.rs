@@ -31,20 +31,6 @@ impl ActiveRun {
         Scenario { name: branch_name.unwrap_or_else(|| scenario.name.clone()), about, ..scenario }
     }
 
-    /// Whether the user has changed this run, in any of its branches.
-    pub(in crate::session) fn was_changed(&self) -> bool {
-        let has_own_steps = match self.lesson_steps {
-            Some(count) => self.timeline().journal().len() != count,
-            None => !is_untouched(&self.scenario, self.timeline()),
-        };
-        has_own_steps || self.branches.others().next().is_some()
-    }
-
-    /// Records that a lesson, and not the user, has made all steps so far.
-    pub(in crate::session) fn credit_steps_to_lesson(&mut self) {
-        self.lesson_steps = Some(self.timeline().journal().len());
-    }
-
     /// Whether the present branch has the settings and all steps of the scenario, and no others.
     pub(in crate::session) fn is_original(&self) -> bool {
         self.world().setup() == &self.scenario.setup && is_untouched(&self.scenario, self.timeline())

@@ -23,11 +23,15 @@ use mini_raft_course::sites::Site;
 pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
 use self::history::{EventHistory, first_wanted};
+use super::counterexample::Case;
+use super::course::LessonBookmark;
+use super::replaced_runs::ReplacedRuns;
 use crate::analysis::Analysis;
 use crate::analysis::series::WholePast;
 use crate::history::past_events::Past;
 use crate::history::timeline_summary::TimelineSummary;
 use crate::message_log::MessageLog;
+use crate::msg::Place;
 use crate::text::Names;
 
 /// Real time between the opening of a scenario and the first election timeout, in seconds.
@@ -57,16 +61,25 @@ pub struct ActiveRun {
     pub(super) sites: Vec<Site>,
     /// The common question that the scenario answers.
     pub(super) faq_entry: Option<&'static Entry>,
-    /// Whether the user has changed this run of a lesson in another view. The lesson then must not drop it.
-    pub(super) is_changed_outside_learn: bool,
+    /// Where it is kept. The player sets it.
+    pub(super) place: Place,
+    /// Whether the user has acted in this run, or has chosen its settings.
+    pub(super) is_touched: bool,
+    /// The lesson that has begun this run, and the student's state in it. At a numbered place, the run is a copy.
+    pub(super) lesson: Option<LessonBookmark>,
+    /// The lesson from which the user has opened this run.
+    pub(super) opened_from: Option<LessonBookmark>,
+    pub(super) counterexample: Option<Rc<Case>>,
+    /// The other runs of its place.
+    pub(super) replaced: ReplacedRuns,
+    /// How many actions Redo brings back in this run before it goes on to a later one.
+    pub(super) undo_count: usize,
     branches: Branches,
     history: EventHistory,
     /// Events that are not in the history yet. The buffer is reused, to avoid allocations.
     pending: Vec<Event>,
     /// The earliest moment to which the user can go back.
     pub(super) earliest: Micros,
-    /// How many steps of the journal a lesson has made. `None` if no lesson began the run.
-    lesson_steps: Option<usize>,
 }
 
 impl ActiveRun {
@@ -86,12 +99,17 @@ impl ActiveRun {
             teaches_voting_rule: false,
             sites: Vec::new(),
             faq_entry: None,
-            is_changed_outside_learn: false,
+            place: Place::Unnamed,
+            is_touched: false,
+            lesson: None,
+            opened_from: None,
+            counterexample: None,
+            replaced: ReplacedRuns::default(),
+            undo_count: 0,
             branches: Branches::new(timeline),
             history: EventHistory::default(),
             pending: events,
             earliest,
-            lesson_steps: None,
         }
     }
 
@@ -140,7 +158,7 @@ impl ActiveRun {
     /// Returns this run with the branches that [`Branches::save`] has written, each with at most so many events.
     /// [`ActiveRun::enter_branch`] must follow.
     pub(super) fn restored(
-        &self,
+        self,
         scenario: Scenario,
         seed: u64,
         saved: &str,
@@ -152,14 +170,22 @@ impl ActiveRun {
             summaries.entry(branch).or_insert_with(|| BranchSummary::new(self.faq_entry)).observe(event);
         })?;
         let history = EventHistory::of_branches(summaries.into_iter().collect());
-        let sites = self.sites.clone();
-        let pending = Vec::new();
-        Some(ActiveRun { scenario, seed, sites, branches, history, pending, message_log: None, ..*self })
+        Some(ActiveRun { scenario, seed, branches, history, pending: Vec::new(), ..self })
     }
 
     /// A number that no other run of the session has.
     pub fn id(&self) -> u64 {
         self.id
+    }
+
+    /// The counterexample that this run is, until the user closes its card.
+    pub fn counterexample(&self) -> Option<&Case> {
+        self.counterexample.as_deref()
+    }
+
+    /// The lesson to which Learn leads from this run.
+    pub(super) fn lesson_to_return_to(&self) -> Option<&LessonBookmark> {
+        self.lesson.as_ref().or(self.opened_from.as_ref())
     }
 
     /// Whether this is free play: the first scenario of the library, which has no end and no speed of its own.

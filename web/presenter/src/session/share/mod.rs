@@ -9,7 +9,6 @@ use mini_raft_course::{faq, sites};
 
 use self::export::{rust_test, shiviz, slug, trace};
 pub use self::page_file::PageFile;
-use super::counterexample::Counterexamples;
 use super::library::Library;
 use super::outbox::{Download, Outbox};
 use super::play_scenario;
@@ -47,14 +46,13 @@ impl ShareView {
         msg: ShareMsg,
         player: &mut Player,
         library: &Library,
-        counterexamples: &Counterexamples,
         outbox: &mut Outbox,
     ) {
         match msg {
             ShareMsg::Refresh | ShareMsg::Save(_) if player.run.is_recording() => {
                 *self = ShareView { error: text::record::NO_SCENARIO.to_string(), ..ShareView::default() };
             }
-            ShareMsg::Refresh => *self = ShareView::of(&player.run, library, counterexamples),
+            ShareMsg::Refresh => *self = ShareView::of(&player.run, library),
             // A file is the same in every language.
             ShareMsg::Save(format) => match i18n::in_english(|| file(&player.run, format)) {
                 Some(file) => outbox.download = Some(file),
@@ -72,7 +70,7 @@ impl ShareView {
     }
 
     /// Returns the dialog for a run: its script, and the link to the present moment or the reason why there is none.
-    fn of(run: &ActiveRun, library: &Library, counterexamples: &Counterexamples) -> ShareView {
+    fn of(run: &ActiveRun, library: &Library) -> ShareView {
         let (scenario, is_cut) = i18n::in_english(|| scenario_to_share(run));
         let moment = run.now().min(limits::SPAN);
         let mut share = ShareView {
@@ -93,9 +91,9 @@ impl ShareView {
         }
         let mut needs_items = run.is_within_moment();
         // The link to an unchanged counterexample opens its explanation, too.
-        if let Some(case) = counterexamples.case_of(run)
+        if let Some(case) = run.counterexample()
             && !case.link.is_empty()
-            && !run.was_changed()
+            && !run.is_touched
         {
             share.fragment = format!("#break={}&t={}", case.link, moment.0);
             // The time at which it opens stands for the place just before the violation.

@@ -2,7 +2,7 @@
 
 use super::export::slug;
 use crate::msg::PageView;
-use crate::session::{EXAMPLE_LOG, PageSession, Subject};
+use crate::session::{EXAMPLE_LOG, PageSession};
 
 /// A file with the whole page in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,12 +32,12 @@ impl PageSession {
     pub fn link_to_screen(&self) -> String {
         // Other message logs come from a file, or from a server on this computer.
         if self.message_log().is_some_and(|log| log.file.link == EXAMPLE_LOG) {
-            return Subject::link(self);
+            return self.link_to_place();
         }
         if self.shows_lesson() {
             self.course.link()
         } else if self.is_faq_untouched() {
-            Subject::link(self)
+            self.link_to_place()
         } else {
             self.share.fragment.clone()
         }

@@ -10,19 +10,46 @@ use mini_raft_sweep::short_or_full;
 
 use super::recordings::recording;
 use super::*;
-use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Msg, PlaybackMsg, Unit};
+use crate::msg::{BranchMsg, ByHandMsg, ClusterMsg, CourseMsg, Msg, Place, PlaybackMsg, Unit};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::logs::view::log_view;
 use crate::test_support::random_runs::lectures::{self, lecture, random_move};
 
 /// Returns the session of a page that was loaded again.
 pub(super) fn reloaded(before: &mut PageSession) -> PageSession {
-    let text = serde_json::to_string(&Bookmark::of(before)).expect("it can be written");
+    let text = bookmark_text(before);
+    restored(before, &text).expect(&text)
+}
+
+fn bookmark_text(session: &mut PageSession) -> String {
+    session.save();
+    serde_json::to_string(&session.player.places.get(session.place())).expect("it can be written")
+}
+
+/// Opens a bookmark in a new session, at the place and in the view of `before`.
+fn restored(before: &PageSession, text: &str) -> Option<PageSession> {
     let mut after = session();
-    after.course.sync(&before.course.sync("").unwrap_or_default());
-    let bookmark: Bookmark = serde_json::from_str(&text).expect("it can be read");
-    assert!(bookmark.restore(&mut after), "{text}");
-    after
+    after.course.sync(&before.course.download().text);
+    for place in named_places(before) {
+        if let Some(bookmark) = before.player.places.get(&place) {
+            after.player.places.put(&place, &bookmark);
+        }
+    }
+    let place = match before.place() {
+        Place::Numbered(_) => after.player.places.new_place(),
+        place => place.clone(),
+    };
+    after.player.places.put(&place, &serde_json::from_str(text).expect("it can be read"));
+    after.go(&place, before.view()).then_some(after)
+}
+
+fn named_places(session: &PageSession) -> Vec<Place> {
+    let mut places = vec![Place::Play, Place::Lecture];
+    for (name, lesson) in session.course.syllabus.lessons() {
+        places.push(Place::Lesson((*name).to_owned()));
+        places.extend((0..lesson.tasks.len()).map(|task| Place::Task { lesson: (*name).to_owned(), task }));
+    }
+    places
 }
 
 pub(super) fn assert_same(before: &PageSession, after: &PageSession) {
@@ -32,9 +59,11 @@ pub(super) fn assert_same(before: &PageSession, after: &PageSession) {
             session.now(),
             last_event,
             session.run().branches().save(),
-            session.player.is_playing(),
+            // A lesson opens paused.
+            session.player.is_playing() && session.place().lesson().is_none(),
             session.standing(),
-            Subject::of(session),
+            session.link_to_place(),
+            session.run().scenario.clone(),
         )
     };
     assert_eq!(state(before), state(after));
@@ -167,9 +196,8 @@ fn every_task_continues_and_a_shown_solution_solves_nothing() {
 fn the_run_of_a_lesson_that_begins_with_other_logs_now_is_not_restored() {
     let mut before = session();
     before.update(CourseMsg::Open(Unit::Lesson(6)));
-    let text = serde_json::to_string(&Bookmark::of(&before)).expect("it can be written");
-    let restores =
-        |text: &str| serde_json::from_str::<Bookmark>(text).expect("a bookmark").restore(&mut session());
+    let text = bookmark_text(&mut before);
+    let restores = |text: &str| restored(&before, text).is_some();
     assert!(restores(&text));
     assert!(!restores(&text.replace("[1,2,2]", "[1,2]")));
 }
@@ -222,9 +250,8 @@ fn after_a_reload_the_page_asks_to_open_the_recording_again() {
 fn a_run_that_another_form_of_a_lesson_has_saved_is_not_restored() {
     let mut before = session();
     before.update(Msg::OpenLink("#lesson=12.5".to_owned()));
-    let text = serde_json::to_string(&Bookmark::of(&before)).expect("it can be written");
-    let restores =
-        |text: &str| serde_json::from_str::<Bookmark>(text).expect("it can be read").restore(&mut session());
+    let text = bookmark_text(&mut before);
+    let restores = |text: &str| restored(&before, text).is_some();
     assert!(restores(&text));
     assert!(!restores(&text.replace("door", "gate")));
 }

@@ -90,8 +90,7 @@ fn undo_redo_and_a_reload_go_by_whole_moves() {
     let mut session = at_c();
     assert_eq!(after(&mut session, BranchMsg::Undo), "124/12/1/1/13");
     assert_eq!(after(&mut session, BranchMsg::Undo), "12/12/1/1/13");
-    let mut reloaded = super::session();
-    assert!(Bookmark::of(&session).restore(&mut reloaded));
+    let mut reloaded = session.reloaded();
     assert_eq!(after(&mut reloaded, BranchMsg::Redo), "124/12/1/1/13");
     assert_eq!(after(&mut reloaded, BranchMsg::Redo), AT_C);
     reloaded.update(ByHandMsg::LetItRun);
@@ -251,8 +250,7 @@ fn a_student_solves_a_task_by_moves_if_the_teacher_did() {
     make(&mut student, "lead 4");
     assert!(student.player.notices.refusal().is_some_and(|why| why.contains("S1, S2 and S3 refuse")));
     make(&mut student, "restart 5, copy 4 2");
-    let mut reloaded = session();
-    assert!(Bookmark::of(&student).restore(&mut reloaded));
+    let mut reloaded = student.reloaded();
     assert_eq!(after(&mut reloaded, BranchMsg::Undo), AT_C);
     assert!(!is_solved(&reloaded));
     make(&mut reloaded, "lead 5");

@@ -13,6 +13,10 @@ fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
 
 /// Every stored counterexample opens at the moment before its property breaks, and the next event breaks it. With the rule,
 /// nothing is broken at that time.
+fn is_broken(session: &PageSession) -> bool {
+    session.counterexample().expect("a counterexample").is_broken(session.run())
+}
+
 #[test]
 fn every_rule_breaks_at_the_next_event() {
     let mut session = session();
@@ -24,11 +28,11 @@ fn every_rule_breaks_at_the_next_event() {
             case.with_all_rules.present().checks().broken().is_empty(),
             "{rule}: with the rule, something breaks"
         );
-        assert!(!session.player.is_playing() && !session.counterexamples.is_broken(session.run()), "{rule}");
+        assert!(!session.player.is_playing() && !is_broken(&session), "{rule}");
         assert!(session.run().present().checks().broken().is_empty(), "{rule}");
         let breaks_guarantee = case.why.broken.is_some();
         session.update(PlaybackMsg::StepForward);
-        assert!(session.counterexamples.is_broken(session.run()), "{rule}");
+        assert!(is_broken(&session), "{rule}");
         assert_eq!(session.run().present().checks().broken().is_empty(), !breaks_guarantee, "{rule}");
     }
 }
@@ -71,7 +75,7 @@ fn a_search_finds_another_run() {
     assert!(!search.is_running && search.runs > 0);
     let case = session.counterexample().expect("it was found");
     assert_eq!(case.rules, [Rule::OneVotePerTerm, Rule::CommitMajority]);
-    assert!(case.why.broken.is_some() && !session.counterexamples.is_broken(session.run()));
+    assert!(case.why.broken.is_some() && !is_broken(&session));
     let first = search.next;
     session.update(CounterexampleMsg::Search);
     assert!(
@@ -129,7 +133,7 @@ fn the_explanation_returns_with_its_run() {
     open(&mut session, &["log-up-to-date"], false);
     session.update(ClusterMsg::Crash(1));
     session.update(LibraryMsg::Load(1));
-    session.update(LibraryMsg::ReturnToPrevious);
+    take(&mut session, 0);
     assert!(session.counterexample().is_some());
 }
 

@@ -202,7 +202,7 @@ fn a_student_returns_to_the_lesson_from_another_run() {
     learn(&mut session, CourseMsg::Return);
     assert!(session.shows_lesson());
     assert_eq!(session.world().event_count(), events, "it is as it was left");
-    session.course.leave();
+    session.update(Msg::ShowCourse);
     assert!(session.course.open().is_none());
     learn(&mut session, CourseMsg::Open(Unit::Lesson(1)));
     assert_eq!(session.world().event_count(), events);
@@ -330,8 +330,7 @@ fn the_run_of_a_wrong_decision_is_played_and_survives_a_reload_but_no_page_goes_
     play_until(&mut session, "it is shown", |session| !session.player.is_playing());
     assert!(broken(&session).contains(&"leader-completeness") && session.refusal().is_none());
 
-    let mut reloaded = PageSession::new(1.0);
-    assert!(Bookmark::of(&session).restore(&mut reloaded));
+    let reloaded = session.reloaded();
     assert_eq!(broken(&reloaded), broken(&session));
     for mut session in [session, reloaded] {
         assert!(session.course.open().is_some_and(|open| open.consequence.is_some()));

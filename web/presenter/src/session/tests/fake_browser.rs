@@ -1,46 +1,71 @@
 //! A browser's tab without a browser: a history, a storage, and the page's frames.
 
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use super::*;
-use crate::session::navigation::{Browser, HistoryId, Navigation};
+use crate::session::navigation::{BookmarkStorage, Browser, HistoryId, Navigation};
 use crate::session::speed::SPEED_DEFAULT;
+
+/// The storage of a tab. Clones share it, as the pages and frames of a tab do.
+#[derive(Clone, Default)]
+pub(super) struct FakeStorage {
+    pub(super) bookmarks: Rc<RefCell<BTreeMap<String, String>>>,
+    /// Whether it refuses every bookmark.
+    pub(super) is_full: Rc<Cell<bool>>,
+    /// The ids of the bookmarks that were removed, in order.
+    pub(super) removed: Rc<RefCell<Vec<String>>>,
+    page_count: Rc<Cell<u64>>,
+}
+
+impl BookmarkStorage for FakeStorage {
+    fn get(&self, id: &str) -> Option<String> {
+        self.bookmarks.borrow().get(id).cloned()
+    }
+
+    fn set(&self, id: &str, text: &str) -> bool {
+        if !self.is_full.get() {
+            self.bookmarks.borrow_mut().insert(id.to_owned(), text.to_owned());
+        }
+        !self.is_full.get()
+    }
+
+    fn remove(&self, id: &str) {
+        self.bookmarks.borrow_mut().remove(id);
+        self.removed.borrow_mut().push(id.to_owned());
+    }
+}
 
 /// What outlasts a reload.
 #[derive(Clone, Default)]
 pub(super) struct FakeBrowser {
-    entries: Vec<HistoryEntry>,
+    pub(super) entries: Vec<HistoryEntry>,
     /// The position of the current entry.
-    position: usize,
-    bookmarks: BTreeMap<String, String>,
-    bookmark_count: u32,
+    pub(super) position: usize,
+    pub(super) storage: FakeStorage,
+    pub(super) forbids_storage: bool,
+    pub(super) is_frame: bool,
     /// The progress in the course.
-    progress: String,
+    pub(super) progress: String,
     /// The messages for the next frame.
-    msgs: Vec<Msg>,
-    /// Whether the storage refuses every bookmark.
-    pub(super) is_full: bool,
-    /// The bookmarks whose last entries a new entry has dropped from the history.
-    pub(super) dropped: Vec<String>,
+    pub(super) msgs: Vec<Msg>,
 }
 
 #[derive(Clone)]
-struct HistoryEntry {
+pub(super) struct HistoryEntry {
     id: Option<HistoryId>,
     fragment: String,
+    /// Back and Forward load the page again if they lead to another document.
+    document: usize,
 }
 
 impl FakeBrowser {
-    fn push(&mut self, entry: HistoryEntry) {
-        let later = self.entries.split_off(self.position + 1);
-        self.entries.push(entry);
+    fn push(&mut self, id: Option<HistoryId>, link: &str) {
+        let document = self.entries[self.position].document;
+        self.entries.truncate(self.position + 1);
+        self.entries.push(HistoryEntry { id, fragment: link.to_owned(), document });
         self.position += 1;
-        for id in later.into_iter().filter_map(|entry| entry.id) {
-            let mut remaining = self.entries.iter().filter_map(|entry| entry.id.as_ref());
-            if !remaining.any(|other| other.bookmark == id.bookmark) {
-                self.dropped.extend(self.bookmarks.get(&id.bookmark).cloned());
-            }
-        }
     }
 }
 
@@ -58,31 +83,29 @@ impl Browser for FakeBrowser {
     }
 
     fn push_entry(&mut self, id: &HistoryId, link: &str) {
-        self.push(HistoryEntry { id: Some(id.clone()), fragment: link.to_owned() });
+        if self.is_frame {
+            self.replace_entry(id, link);
+        } else {
+            self.push(Some(id.clone()), link);
+        }
     }
 
     fn replace_entry(&mut self, id: &HistoryId, link: &str) {
-        self.entries[self.position] = HistoryEntry { id: Some(id.clone()), fragment: link.to_owned() };
+        self.name_entry(id);
+        link.clone_into(&mut self.entries[self.position].fragment);
     }
 
-    fn allows_storage(&self) -> bool {
-        true
+    fn storage(&self) -> Option<Box<dyn BookmarkStorage>> {
+        if self.forbids_storage { None } else { Some(Box::new(self.storage.clone())) }
     }
 
-    fn new_bookmark_id(&mut self) -> String {
-        self.bookmark_count += 1;
-        self.bookmark_count.to_string()
+    fn first_number(&mut self) -> u64 {
+        self.storage.page_count.update(|count| count + 1);
+        self.storage.page_count.get() * 1_000_000
     }
 
-    fn store_bookmark(&mut self, id: &str, text: &str) -> bool {
-        if !self.is_full {
-            self.bookmarks.insert(id.to_owned(), text.to_owned());
-        }
-        !self.is_full
-    }
-
-    fn take_bookmark(&mut self, id: &str) -> Option<String> {
-        self.bookmarks.remove(id)
+    fn is_frame(&self) -> bool {
+        self.is_frame
     }
 
     fn connect_msg(&self) -> Option<Msg> {
@@ -107,8 +130,24 @@ pub(super) struct Tab {
 impl Tab {
     /// Opens a link in a new tab.
     pub(super) fn at(link: &str) -> Tab {
-        let entries = vec![HistoryEntry { id: None, fragment: link.to_owned() }];
-        Tab::load(FakeBrowser { entries, ..FakeBrowser::default() })
+        Tab::in_browser(FakeBrowser::default(), link)
+    }
+
+    /// Opens a link in a browser that has no history yet.
+    pub(super) fn in_browser(browser: FakeBrowser, link: &str) -> Tab {
+        let entries = vec![HistoryEntry { id: None, fragment: link.to_owned(), document: 0 }];
+        Tab::load(FakeBrowser { entries, ..browser })
+    }
+
+    /// Reloads a tab in which an earlier version has stored these bookmarks, each for one entry, at the last of them.
+    pub(super) fn with_old_bookmarks(texts: &[&str]) -> Tab {
+        let mut browser = FakeBrowser { position: texts.len() - 1, ..FakeBrowser::default() };
+        for (number, text) in texts.iter().enumerate() {
+            let id = HistoryId { bookmark: format!("1700000000000-{number}"), view: None };
+            browser.storage.set(&id.bookmark, text);
+            browser.entries.push(HistoryEntry { id: Some(id), fragment: String::new(), document: 0 });
+        }
+        Tab::load(browser)
     }
 
     fn load(browser: FakeBrowser) -> Tab {
@@ -130,7 +169,12 @@ impl Tab {
         self.navigation.update_session(&mut self.session, msgs);
         self.session.read_recording(|| false);
         self.session.advance(wall_ms, || false);
-        self.navigation.follow_session(&self.session);
+        self.navigation.follow_session(&mut self.session);
+        // The card of a lesson keeps the address at its step.
+        if self.session.shows_lesson() {
+            let browser = &mut self.navigation.browser;
+            browser.entries[browser.position].fragment = self.session.course.link();
+        }
     }
 
     /// Sends a message, which gets a frame of its own.
@@ -139,10 +183,25 @@ impl Tab {
         self.frame(0.0);
     }
 
-    /// Follows a link to this page.
+    /// Clicks the first button of the notice.
+    pub(super) fn take_offer(&mut self) {
+        for msg in self.session.notice().offers[0].msgs.clone() {
+            self.send(msg);
+        }
+    }
+
+    /// Follows a link from this page to itself.
     pub(super) fn follow(&mut self, link: &str) {
-        self.browser().push(HistoryEntry { id: None, fragment: link.to_owned() });
+        self.browser().push(None, link);
         self.frame(0.0);
+    }
+
+    /// Leaves the site, and follows another page's link to it.
+    pub(super) fn visit(&mut self, link: &str) {
+        let browser = self.browser();
+        browser.push(None, link);
+        browser.entries[browser.position].document += 1;
+        self.reload();
     }
 
     /// Returns false at the first entry.
@@ -162,14 +221,25 @@ impl Tab {
         let Some(position) = browser.position.checked_add_signed(distance).filter(|new| *new < count) else {
             return false;
         };
+        let is_same_document =
+            browser.entries[position].document == browser.entries[browser.position].document;
         browser.position = position;
-        self.frame(0.0);
+        if is_same_document {
+            self.frame(0.0);
+        } else {
+            self.reload();
+        }
         assert_eq!(self.browser().entries.len(), count, "the page has changed the history during Back");
         true
     }
 
+    /// Does what the page does when it is hidden.
+    pub(super) fn hide(&mut self) {
+        self.navigation.save(&mut self.session);
+    }
+
     pub(super) fn reload(&mut self) {
-        self.navigation.save(&self.session);
+        self.hide();
         let mut browser = self.browser().clone();
         if let Some(progress) = self.session.course.sync(&browser.progress) {
             browser.progress = progress;

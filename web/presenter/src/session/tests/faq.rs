@@ -115,7 +115,7 @@ fn play_offers_the_actions_of_the_answer_that_it_continues() {
         let mut session = at_link(&format!("#faq={id}"));
         session.update(Msg::SwitchView(PageView::Play));
         assert_eq!(session.faq_actions().has(part), is_offered, "{id}");
-        session.load_first_scenario();
+        session.update(LibraryMsg::ReturnToPlayScenario);
         assert_eq!(session.faq_actions(), Parts::default(), "after {id}");
     }
 }
@@ -198,7 +198,7 @@ fn the_caption_is_not_said_of_a_run_that_the_user_has_changed() {
 fn an_answer_is_shared_embedded_and_saved_by_its_id() {
     let mut session = at_link(LINK);
     session.update(ShareMsg::Refresh);
-    assert_eq!([session.link_to_screen(), Subject::link(&session)], [LINK; 2]);
+    assert_eq!([session.link_to_screen(), session.link_to_place()], [LINK; 2]);
     assert_eq!(shown(&at_link(&session.page_file().link)), shown(&session));
     let embedded = at_link(&format!("{LINK}&embed=stage,logs"));
     assert!(embedded.faq_caption().is_some() && !embedded.player.is_playing());
@@ -209,12 +209,14 @@ fn an_answer_is_shared_embedded_and_saved_by_its_id() {
 fn an_answer_replaces_a_lesson_and_returns_after_a_reload() {
     let mut session = at_link("#lesson=1");
     session.update(Msg::OpenLink(format!("{LINK}&embed")));
-    let (bookmark, subject) = (Bookmark::of(&session), Subject::of(&session));
+    let place = session.place().clone();
     session.update(Msg::SwitchView(PageView::Play));
-    assert!(shown(&session).is_none() && Subject::of(&session) != subject);
+    assert!(shown(&session).is_none());
     session.update(CourseMsg::Open(Unit::Lesson(2)));
-    assert!(bookmark.restore(&mut session));
-    assert!(session.faq_caption().is_some() && Subject::of(&session) == subject);
+    assert!(session.go(&place, PageView::Learn));
+    for session in [session.reloaded(), session] {
+        assert!(session.faq_caption().is_some() && session.link_to_place() == LINK);
+    }
 }
 
 #[test]

@@ -135,15 +135,10 @@ fn no_scripted_request_piles_up_while_there_is_no_majority() {
 
 #[test]
 fn a_reload_keeps_the_automatic_pace_or_the_chosen_speed() {
-    let reloaded = |session: &PageSession| {
-        let (text, mut other) = (serde_json::to_string(&Bookmark::of(session)).expect("JSON"), after(0.0));
-        assert!(serde_json::from_str::<Bookmark>(&text).expect("a bookmark").restore(&mut other));
-        other
-    };
-    let mut session = reloaded(&after(0.0));
+    let mut session = after(0.0).reloaded();
     assert!(session.is_paced());
     session.update(PlaybackMsg::SetSpeed(0.125));
-    let mut session = reloaded(&session);
+    let mut session = session.reloaded();
     for frame in 1..=200 {
         session.advance(80.0, || false);
         assert_eq!(session.now(), Micros::from_millis(frame * 10));

@@ -125,7 +125,7 @@ fn the_cluster_of_a_question_stays_while_its_choices_are_offered() {
         assert_ne!(changed, asked, "{link}");
         session.update(Msg::SwitchView(PageView::Learn));
         assert_eq!(picture(&session), asked, "{link}");
-        session.update(LibraryMsg::ReturnToPrevious);
+        take(&mut session, 0);
         assert_eq!(picture(&session), changed, "{link}");
     }
 }

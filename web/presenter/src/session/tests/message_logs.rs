@@ -213,11 +213,10 @@ fn a_long_log_is_read_over_many_frames_and_only_up_to_the_limit() {
 #[test]
 fn play_replaces_a_log_and_the_user_can_return_to_it() {
     let mut session = opened(&Log::broken());
-    let bookmark = Bookmark::of(&session);
     session.update(Msg::SwitchView(PageView::Play));
     assert_eq!((session.view(), session.source()), (PageView::Play, RunSource::Simulation));
     assert_eq!(session.notice().title, text::message_log::KEPT.get());
-    assert!(bookmark.restore(&mut session));
+    take(&mut session, 0);
     assert_eq!((session.view(), session.shown_line()), (PageView::Laboratory, Some(16)));
 }
 
@@ -227,7 +226,7 @@ fn a_link_opens_the_example_or_the_log_that_the_command_serves() {
     session.update(Msg::OpenLink("#messages=example".to_owned()));
     finish(&mut session);
     assert!(session.proof().is_some_and(|proof| proof.messages.len() > 1), "{:?}", session.notice());
-    assert_eq!(Subject::link(&session), "#messages=example");
+    assert_eq!(session.link_to_place(), "#messages=example");
 
     for response in [None, Some(format!("{{\"name\":\"mine\"}}\n{}", Log::broken().text()))] {
         session.update(Msg::OpenLink("#messages=1f".to_owned()));

@@ -31,9 +31,10 @@ mod navigation;
 mod odds;
 mod one_voice;
 mod partitions;
-mod previous_run;
+mod places;
 mod random_messages;
 mod random_moves;
+mod random_places;
 mod readable_captions;
 mod reader;
 mod recordings;
@@ -75,6 +76,11 @@ impl PageSession {
 
     pub(crate) fn notice(&self) -> &NoticeView {
         self.player.notices.current()
+    }
+
+    /// Returns the session of a page that was loaded again.
+    pub(crate) fn reloaded(&mut self) -> PageSession {
+        bookmarks::reloaded(self)
     }
 
     /// Takes the news for a screen reader.

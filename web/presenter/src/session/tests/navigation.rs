@@ -13,35 +13,35 @@ const NEXT: CourseMsg = CourseMsg::Turn(Direction::Next);
 
 impl Tab {
     /// Clicks *Learn how*.
-    fn learn_how(&mut self) {
+    pub(super) fn learn_how(&mut self) {
         self.send(CourseMsg::Open(Unit::Lesson(0)));
     }
 
-    fn go_to_task(&mut self) {
+    pub(super) fn go_to_task(&mut self) {
         let pages = &self.session.course.open().expect("a lesson is open").attempt.pages;
         let position = pages.iter().position(|page| *page == Page::Task(0)).expect("a task");
         self.send(CourseMsg::GoTo(position));
     }
 
-    fn crash(&mut self, node: u32) {
+    pub(super) fn crash(&mut self, node: u32) {
         self.send(ClusterMsg::Crash(node));
         assert_eq!(self.session.refusal(), None);
     }
 
     /// Crashes two servers in the laboratory.
-    fn crash_in_laboratory(&mut self) {
+    pub(super) fn crash_in_laboratory(&mut self) {
         self.send(Msg::SwitchView(Laboratory));
         self.crash(1);
         self.crash(2);
     }
 
-    fn crashed(&self) -> Vec<u32> {
+    pub(super) fn crashed(&self) -> Vec<u32> {
         let machines = (0..).zip(self.session.world().machines());
         machines.filter(|(_, machine)| machine.status() == Status::Crashed).map(|(node, _)| node).collect()
     }
 
     #[track_caller]
-    fn assert_task_has(&self, crashed: &[u32]) {
+    pub(super) fn assert_task_has(&self, crashed: &[u32]) {
         assert!(self.session.shows_lesson());
         assert_eq!((self.session.page(), &self.crashed()[..]), (Some(Page::Task(0)), crashed));
     }
@@ -96,7 +96,7 @@ fn a_task_goes_on_after_the_list_of_lessons_and_a_reload() {
 fn the_way_back_from_the_list_of_lessons_leads_to_the_task_with_its_card() {
     let mut tab = half_done();
     tab.send(Msg::ShowCourse);
-    tab.send(LibraryMsg::ReturnToPrevious);
+    tab.take_offer();
     tab.assert_task_has(&[1]);
 }
 
@@ -135,27 +135,20 @@ fn an_older_entry_does_not_bring_back_a_task_that_was_started_over() {
 
 #[test]
 fn back_returns_to_the_work_in_the_laboratory_after_the_lesson_has_gone_on() {
-    let leave_page: [Msg; 5] = [
-        NEXT.into(),
-        CourseMsg::Proceed.into(),
-        CourseMsg::StartOver.into(),
-        CourseMsg::GoTo(2).into(),
-        CourseMsg::Open(Unit::Lesson(3)).into(),
-    ];
+    let leave_page: [Msg; 4] =
+        [NEXT.into(), CourseMsg::Proceed.into(), CourseMsg::StartOver.into(), CourseMsg::GoTo(2).into()];
     for msg in leave_page {
         for reloads in [false, true] {
             let mut tab = Tab::at("#lesson=2.1");
             tab.crash_in_laboratory();
             tab.send(Msg::SwitchView(Learn));
+            assert_eq!((tab.crashed(), &*tab.session.notice().title), (vec![], KEPT.get()));
             if reloads {
                 tab.reload();
             }
             tab.send(msg.clone());
-            assert_eq!((tab.crashed(), &*tab.session.notice().title), (vec![], KEPT.get()), "{msg:?}");
-            for view in [Learn, Laboratory] {
-                tab.back();
-                assert_eq!((tab.session.view(), tab.crashed()), (view, vec![1, 2]), "{msg:?}");
-            }
+            tab.back();
+            assert_eq!((tab.session.view(), tab.crashed()), (Laboratory, vec![1, 2]), "{msg:?}");
         }
     }
 }
@@ -188,14 +181,14 @@ fn forward_returns_to_the_work_in_the_laboratory_after_back_to_a_question() {
 }
 
 #[test]
-fn back_takes_back_start_over_in_a_task_that_was_changed_in_the_laboratory() {
+fn undo_takes_back_start_over_in_a_task_that_was_changed_in_the_laboratory() {
     let mut tab = half_done();
     tab.send(Msg::SwitchView(Laboratory));
     tab.crash(2);
     tab.send(Msg::SwitchView(Learn));
     tab.send(CourseMsg::StartOver);
     tab.assert_task_has(&[]);
-    tab.back();
+    tab.send(BranchMsg::Undo);
     tab.assert_task_has(&[1, 2]);
 }
 
@@ -204,10 +197,9 @@ fn the_entry_of_a_lesson_keeps_its_lesson_when_the_visitor_returns_to_its_old_ru
     let mut tab = Tab::at("#lesson=2.1");
     tab.crash_in_laboratory();
     tab.send(Msg::SwitchView(Learn));
-    tab.send(NEXT);
-    tab.send(LibraryMsg::ReturnToPrevious);
+    tab.take_offer();
     assert_eq!(tab.crashed(), [1, 2]);
-    tab.go(-2);
+    tab.back();
     assert!(tab.session.shows_lesson());
 }
 
@@ -219,6 +211,9 @@ fn undo_after_start_over_in_a_task_does_not_lead_to_the_run_of_play() {
     tab.go_to_task();
     tab.crash(1);
     tab.send(CourseMsg::StartOver);
+    tab.send(BranchMsg::Undo);
+    tab.assert_task_has(&[1]);
+    tab.send(BranchMsg::Undo);
     tab.send(BranchMsg::Undo);
     assert_eq!(tab.session.refusal(), Some(NOTHING_TO_UNDO.get()));
     tab.assert_task_has(&[]);
@@ -237,7 +232,7 @@ fn start_over_on_the_card_of_the_experiments_begins_a_fresh_run() {
     for msg in msgs {
         tab.send(msg);
     }
-    assert!(tab.session.shows_first_example() && !tab.session.run().was_changed());
+    assert!(tab.session.shows_first_example() && tab.session.run().is_original());
 }
 
 /// A slow device handles several clicks in one frame.
@@ -254,9 +249,9 @@ fn a_change_between_two_other_messages_of_a_frame_is_saved() {
 #[test]
 fn a_full_storage_is_reported_once() {
     let mut tab = Tab::at("#view=play");
-    tab.browser().is_full = true;
+    tab.browser().storage.is_full.set(true);
     for expected in [text::share::BOOKMARK_TOO_LARGE.get(), ""] {
-        tab.send(Msg::SwitchView(Play));
+        tab.hide();
         tab.frame(0.0);
         assert_eq!(tab.session.notice().title, expected);
         tab.send(Msg::DismissNotice);

@@ -9,9 +9,10 @@ use mini_raft_core::time::Micros;
 use mini_raft_course::parts::{Part, Parts};
 use serde_json::{Value, json};
 
+use super::fake_browser::Tab;
 use super::*;
 use crate::cluster_view::run_source::RunSource;
-use crate::msg::{BranchMsg, CourseMsg, Msg, PageView, Unit};
+use crate::msg::{BranchMsg, ByHandMsg, CourseMsg, Msg, PageView, Unit};
 
 macro_rules! released {
     ($path:literal) => {
@@ -200,9 +201,29 @@ fn a_bookmark_opens_with_the_changed_run_of_a_lesson() {
         let mut opened = restored(bookmark);
         opened.update(Msg::SwitchView(PageView::Learn));
         assert_eq!(opened.page(), Some(Page::Question));
-        opened.update(LibraryMsg::ReturnToPrevious);
+        take(&mut opened, 0);
         assert!(opened.world().machines()[1..3].iter().all(|machine| machine.status() == Status::Crashed));
     }
+}
+
+#[test]
+fn an_old_bookmark_fills_an_empty_place_and_is_otherwise_a_copy() {
+    let lecture = bookmark_of_12dad978(1);
+    let mut tab = Tab::with_old_bookmarks(&[lecture, lecture]);
+    let saved = tab.session.run().moves().len();
+    tab.send(ClusterMsg::Crash(4));
+    tab.back();
+    assert_eq!(tab.session.run().moves().len(), saved);
+    tab.send(ByHandMsg::Begin);
+    assert_eq!(tab.session.run().moves().len(), saved + 1);
+}
+
+#[test]
+fn an_old_bookmark_keeps_its_view_and_one_without_a_view_opens_the_laboratory() {
+    let mut bookmark: Value = serde_json::from_str(bookmark_of_12dad978(1)).expect("JSON");
+    assert_eq!(restored(&bookmark.to_string()).view(), PageView::Play);
+    bookmark["Run"].as_object_mut().and_then(|run| run.remove("view")).expect("it has the view");
+    assert_eq!(restored(&bookmark.to_string()).view(), PageView::Laboratory);
 }
 
 fn bookmark_of_f18b11ec(position: usize) -> &'static str {
@@ -214,8 +235,8 @@ fn bookmark_of_12dad978(position: usize) -> &'static str {
 }
 
 fn restored(bookmark: &str) -> PageSession {
-    let mut session = session();
-    assert!(serde_json::from_str::<Bookmark>(bookmark).expect("a bookmark").restore(&mut session));
+    let session = Tab::with_old_bookmarks(&[bookmark]).session;
+    assert_ne!(session.notice().tone, Tone::Bad);
     session
 }
 

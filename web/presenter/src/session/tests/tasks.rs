@@ -109,10 +109,10 @@ fn a_task_goes_on_after_other_lessons_and_a_reload() {
 }
 
 #[test]
-fn a_task_begins_again_after_start_over_and_after_its_solution_was_shown() {
+fn a_task_begins_again_after_start_over() {
     let new = work(&at_task(1, 0));
     let whole_lesson = vec![CourseMsg::GoTo(0), CourseMsg::GoTo(usize::MAX), CourseMsg::StartOver];
-    for msgs in [vec![CourseMsg::StartOver], vec![CourseMsg::Show], whole_lesson] {
+    for msgs in [vec![CourseMsg::StartOver], whole_lesson] {
         let mut session = half_done();
         msgs.iter().for_each(|msg| session.update(msg.clone()));
         session.advance(FRAME_MS, || false);

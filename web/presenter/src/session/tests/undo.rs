@@ -106,15 +106,19 @@ fn undo_never_leaves_a_lecture_but_takes_back_start_over() {
 }
 
 #[test]
-fn undo_stays_in_the_run_while_there_is_something_to_redo() {
+fn undo_and_redo_continue_through_start_over() {
     let mut session = after(12.0);
     act(&mut session, ClusterMsg::Crash(0));
+    let replaced = journal(&session);
     act(&mut session, LibraryMsg::Restart { seed: 1 });
     act(&mut session, ClusterMsg::Crash(1));
     let crashed = journal(&session);
     act(&mut session, BranchMsg::Undo);
-    assert!(!crate::panels::timeline::view::timeline(&session).can_undo);
-    session.update(BranchMsg::Undo);
+    assert!(crate::panels::timeline::view::timeline(&session).can_undo);
+    act(&mut session, BranchMsg::Undo);
+    assert_eq!(journal(&session), replaced);
+    assert!(crate::panels::timeline::view::timeline(&session).can_redo);
+    act(&mut session, BranchMsg::Redo);
     act(&mut session, BranchMsg::Redo);
     assert_eq!(journal(&session), crashed);
 }

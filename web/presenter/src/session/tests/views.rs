@@ -29,13 +29,13 @@ fn switching_keeps_the_run_and_the_moment() {
 fn a_lesson_waits_while_another_view_shows_its_run() {
     let mut session = first_visit();
     session.update(Msg::OpenLink("#lesson=3".to_owned()));
-    let before = (moment(&session), session.progress());
+    let before = (session.now(), session.run().branches().save(), session.progress());
     assert_eq!(session.view(), Learn);
     session.update(Msg::SwitchView(Laboratory));
     assert!(session.view() == Laboratory && !session.shows_lesson());
     session.update(Msg::SwitchView(Learn));
     assert!(session.shows_lesson());
-    assert_eq!((moment(&session), session.progress()), before);
+    assert_eq!((session.now(), session.run().branches().save(), session.progress()), before);
 }
 
 #[test]
@@ -50,12 +50,12 @@ fn a_step_shows_no_message_that_was_lost_before_it() {
 fn the_changed_play_scenario_returns_after_a_lesson() {
     let mut session = first_visit();
     session.update(ClusterMsg::Crash(0));
-    let before = moment(&session);
+    let before = (session.now(), session.run().branches().save());
     session.update(CourseMsg::Open(Unit::Lesson(1)));
     session.update(Msg::SwitchView(Play));
     assert!(session.view() == Play && !session.shows_play_scenario());
     session.update(LibraryMsg::ReturnToPlayScenario);
-    assert_eq!(moment(&session), before);
+    assert_eq!((session.now(), session.run().branches().save()), before);
 }
 
 #[test]
@@ -98,19 +98,6 @@ fn a_scenario_file_opens_in_the_laboratory_and_a_wrong_one_changes_nothing() {
     assert_eq!(session.view(), Play);
     session.update(file(r#"{"version": 1, "nodes": 3, "until_ms": 100}"#));
     assert_eq!(session.view(), Laboratory);
-}
-
-#[test]
-fn a_bookmark_keeps_the_view_and_an_older_one_opens_the_laboratory() {
-    let restored = |bookmark| {
-        let mut session = PageSession::in_view(Learn, SPEED_DEFAULT);
-        assert!(serde_json::from_value::<Bookmark>(bookmark).expect("it can be read").restore(&mut session));
-        session.view()
-    };
-    let mut bookmark = serde_json::to_value(Bookmark::of(&first_visit())).expect("it can be written");
-    assert_eq!(restored(bookmark.clone()), Play);
-    bookmark["Run"].as_object_mut().and_then(|run| run.remove("view")).expect("it has the view");
-    assert_eq!(restored(bookmark), Laboratory);
 }
 
 /// The seconds are real time at the speed at which Play opens, whichever speed the laboratory has.

@@ -240,7 +240,11 @@ impl Draw<'_> {
             1 * Load(_) => Load(self.position(library().len())),
             1 * LoadPlayScenario => LoadPlayScenario,
             1 * ReturnToPlayScenario => ReturnToPlayScenario,
-            2 * ReturnToPrevious => ReturnToPrevious,
+            1 * ReturnTo { .. } => ReturnTo {
+                place: crate::msg::Place::Numbered(self.rng.below(6)),
+                view: self.pick(&PageView::ALL),
+            },
+            2 * ReturnToReplaced => ReturnToReplaced,
         }
     }
 

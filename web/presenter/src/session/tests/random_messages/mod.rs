@@ -3,7 +3,6 @@
 //! `MINI_RAFT_SEEDS=100..5000` chooses other seeds.
 
 mod draw;
-mod kept_work;
 mod model;
 
 use std::fmt::Debug;
@@ -31,7 +30,7 @@ fn random_messages_never_lose_or_change_the_run() {
 }
 
 /// `visit` lists what it does, for the report of a failure.
-fn for_each_seed(visit: fn(u64, &mut Vec<String>)) {
+pub(super) fn for_each_seed(visit: fn(u64, &mut Vec<String>)) {
     let mut failed = Vec::new();
     for seed in seeds() {
         let mut turns = Vec::new();
@@ -88,10 +87,7 @@ fn visit(seed: u64, turns: &mut Vec<String>) {
                 session.update(SelectionMsg::Select(Selection::Nothing));
                 let after = reloaded(&mut session);
                 assert_eq!(stage(&after), stage(&session), "a reload shows another stage");
-                // A lesson whose run has left the screen is not part of the bookmark.
-                if session.course.open().is_none() || session.shows_lesson() {
-                    assert_same(&session, &after);
-                }
+                assert_same(&session, &after);
                 session = after;
             }
             _ => {}

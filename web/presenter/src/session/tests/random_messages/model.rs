@@ -60,9 +60,9 @@ impl Model {
     pub(super) fn check(&mut self, msg: Option<&Msg>, before: State, session: &PageSession) {
         let after = State::of(session);
         if after.run != before.run {
-            let has_work = !self.undone.is_empty() || !self.actions_of(&before).is_empty();
-            assert!(msg != Some(&BranchMsg::Undo.into()) || !has_work, "Undo has left the run");
-            assert!(msg.is_none_or(Msg::may_replace_run), "the page has not saved the replaced run");
+            let has_past_action =
+                self.actions_of(&before).iter().any(|action| action.past_from <= before.done);
+            assert!(msg != Some(&BranchMsg::Undo.into()) || !has_past_action, "Undo has left the run");
             *self = Model::default();
             return;
         }

@@ -1,0 +1,133 @@
+//! How a lesson and the place on the screen belong together. A lesson has one place for its cards and its question, and
+//! one for each task. Any other run that comes from it has a numbered place, from which Learn leads back.
+
+use mini_raft_core::lesson::Lesson;
+use mini_raft_course::attempt::{Attempt, AttemptState, NewRun};
+use mini_raft_course::reason::Reason;
+use serde::{Deserialize, Serialize};
+
+use super::Course;
+use crate::msg::{PageView, Place, Unit};
+use crate::session::bookmark::RunBookmark;
+use crate::session::player::Player;
+use crate::session::run::ActiveRun;
+
+/// A lesson, and where the student is in it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(in crate::session) struct LessonBookmark {
+    pub(super) unit: Unit,
+    /// The file of a teacher's lesson.
+    pub(super) own_file: Option<String>,
+    /// For practice, this has the only copy of the answers.
+    pub(super) state: AttemptState,
+}
+
+impl Course {
+    /// Brings the lesson and the run on the screen into line, after a change of either or of the view.
+    pub(in crate::session) fn follow_place(&mut self, view: PageView, player: &mut Player) {
+        if let Some(open) = self.owner_of(&player.run)
+            && let Some(lesson) = &mut player.run.lesson
+        {
+            lesson.state.clone_from(&open.attempt.state);
+        }
+        // The next screen discards the run of a card, so what the user does in another view needs its own place.
+        if view != PageView::Learn && matches!(player.run.place, Place::Lesson(_)) {
+            player.go_on_with_copy();
+        }
+        self.has_card = view == PageView::Learn && player.run.lesson_to_return_to().is_some();
+        if !self.has_card || !self.owns(&player.run) {
+            self.stop_demo();
+        }
+    }
+
+    /// Opens the lesson to which Learn leads from the run on the screen, but keeps that run. Returns whether there is one.
+    pub(in crate::session) fn enter_lesson_of_run(&mut self, player: &mut Player) -> bool {
+        let lesson = player.run.lesson_to_return_to().cloned();
+        lesson.is_some_and(|lesson| self.enter_saved(&lesson, player).is_some())
+    }
+
+    /// Goes to the place at which the student has left the lesson that was opened last.
+    pub(in crate::session) fn return_to_lesson(&mut self, player: &mut Player) {
+        self.change_open(|open| open.return_to_run(player));
+    }
+
+    /// Lets a run that the user has just opened beside the card lead back to the lesson.
+    pub(in crate::session) fn offer_way_back(&self, run: &mut ActiveRun) {
+        if let Some(open) = self.open()
+            && run.lesson_to_return_to().is_none()
+        {
+            run.opened_from = Some(open.bookmark());
+        }
+    }
+
+    /// Shows the saved run of one of a lesson's places, with its page.
+    pub(in crate::session) fn resume(
+        &mut self,
+        place: Place,
+        saved: RunBookmark,
+        player: &mut Player,
+    ) -> Option<()> {
+        self.enter_saved(saved.lesson.as_ref()?, player)?;
+        self.open.as_mut()?.resume(place, saved, player)?;
+        self.store_progress();
+        Some(())
+    }
+
+    /// Returns the beginning of a run that was copied from a lesson. This does not open the lesson.
+    pub(in crate::session) fn start_of_copy(&self, saved: &LessonBookmark) -> Option<ActiveRun> {
+        let lesson = match &saved.own_file {
+            Some(file) => Lesson::from_json(file).ok()?,
+            None => self.syllabus.lesson(saved.unit)?,
+        };
+        let mut attempt = Attempt::new(lesson, saved.state.progress.clone());
+        let start = attempt.resume(saved.state.clone())?;
+        Some(run_of_lesson(&attempt, start, saved.clone()))
+    }
+
+    pub(in crate::session) fn place_name_of(&self, lesson: &LessonBookmark) -> String {
+        place_name(lesson.unit, self.name(lesson.unit, lesson.own_file.as_deref()).as_deref())
+    }
+
+    /// Makes the lesson of a bookmark the open one.
+    fn enter_saved(&mut self, saved: &LessonBookmark, player: &mut Player) -> Option<()> {
+        let own_file = saved.own_file.as_deref();
+        if self
+            .open
+            .as_ref()
+            .is_some_and(|open| open.unit == saved.unit && open.own_file.as_deref() == own_file)
+        {
+            return Some(());
+        }
+        // The browser may have lost the progress, and earlier versions kept a teacher's only in the bookmark.
+        if let Some(name) = self.name(saved.unit, own_file) {
+            self.syllabus.progress.lessons.entry(name).or_insert_with(|| saved.state.progress.clone());
+        }
+        match own_file {
+            Some(file) => self.enter_own(file, player).ok()?,
+            None => self.enter(saved.unit, player)?,
+        }
+        self.open.as_mut()?.attempt.state.shows_everything = saved.state.shows_everything;
+        Some(())
+    }
+}
+
+/// Returns the name of the places of a unit. `name` is its name in the progress, which random questions lack.
+pub(super) fn place_name(unit: Unit, name: Option<&str>) -> String {
+    match unit {
+        Unit::Practice(number) => format!("practice.{number}"),
+        Unit::Decision(number) => format!("decide.{number}"),
+        _ => name.unwrap_or_default().to_owned(),
+    }
+}
+
+/// Turns a run that this attempt has just begun into one for the screen.
+pub(super) fn run_of_lesson(attempt: &Attempt, new: NewRun, lesson: LessonBookmark) -> ActiveRun {
+    let mut run = ActiveRun::new(new.scenario, new.timeline, new.events);
+    run.lesson = Some(lesson);
+    run.sites = attempt.sites().to_vec();
+    run.teaches_voting_rule =
+        attempt.lesson.guide.cards.iter().any(|page| page.shows == Some(Reason::VotingRule));
+    // The numbers matter only to sessions. In other lessons, they would be one more thing to explain.
+    run.has_request_numbers = attempt.is_about_sessions();
+    if attempt.has_run_of_task() { run.with_moves() } else { run }
+}

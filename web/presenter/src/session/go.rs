@@ -1,0 +1,158 @@
+//! Moves between places. Nothing here changes a run: each place shows what the user has left there.
+
+use mini_raft_core::scenario::{Scenario, library};
+use mini_raft_course::typed_logs::TypedLogs;
+
+use super::bookmark::{Bookmark, RunBookmark};
+use super::player::{Destination, KeptRun};
+use super::{ActiveRun, NoticeView, PageSession, Tone, play_scenario};
+use crate::links::fragment;
+use crate::msg::{LibraryMsg, PageView, Place};
+use crate::text;
+
+/// The logs with which Figure 8 begins.
+const EQUAL_LOGS: &str = "1/1/1/1/1";
+
+impl PageSession {
+    /// The place that the page shows. It watches a cluster before it has a run of it.
+    pub(super) fn place(&self) -> &Place {
+        if self.live.is_watched() { &Place::Cluster } else { &self.run().place }
+    }
+
+    /// Shows a place in a view. Returns false, and stays, if the place has nothing that the page can show.
+    pub(super) fn go(&mut self, place: &Place, view: PageView) -> bool {
+        let is_shown = self.place() == place || self.restore(place).is_some();
+        if is_shown {
+            self.chosen_view = view;
+            if view == PageView::Learn {
+                self.course.enter_lesson_of_run(&mut self.player);
+            }
+        }
+        self.player.revision += 1;
+        self.propagate();
+        is_shown
+    }
+
+    pub(super) fn go_to_play(&mut self, view: PageView) {
+        self.go_or_begin(Place::Play, view, play_scenario::new());
+    }
+
+    pub(super) fn go_to_lecture(&mut self) {
+        self.go_or_begin(Place::Lecture, PageView::Play, lecture_scenario());
+    }
+
+    /// Gives a place to the run with which the page has started, because no link and no bookmark has replaced it.
+    pub(super) fn find_place_for_first_run(&mut self) {
+        if !self.shows_first_example() {
+            self.player.run.place = self.player.places.new_place();
+        } else if !self.player.places.has(&Place::Play) || !self.go(&Place::Play, self.view()) {
+            self.player.run.place = Place::Play;
+        }
+    }
+
+    /// Stores the run on the screen at its place.
+    pub(super) fn save(&mut self) {
+        // An answer on its way to the next caption would not stop there after a reload.
+        let is_playing = self.player.is_playing() && !self.is_on_way_to_caption();
+        self.player.save_as_playing(is_playing);
+    }
+
+    /// Returns the fragment that opens the place in another browser. Empty for free play, a cluster, and what came from a
+    /// file.
+    pub(super) fn link_to_place(&self) -> String {
+        if let Some(log) = self.message_log().filter(|log| !log.file.link.is_empty()) {
+            return format!("#messages={}", log.file.link);
+        }
+        if let Some(entry) = self.faq_entry() {
+            return fragment::faq_link(&entry.id);
+        }
+        if self.live.is_watched() {
+            return String::new();
+        }
+        if self.shows_lesson() {
+            return self.course.link();
+        }
+        // The library's first scenario is free play.
+        match self.run().library_index {
+            Some(position @ 1..) => format!("#s={}", library()[position].stem),
+            _ => String::new(),
+        }
+    }
+
+    /// Puts a saved simulation on the screen. Returns `None` if this version cannot read it.
+    pub(super) fn restore_run(&mut self, place: Place, saved: RunBookmark) -> Option<()> {
+        if place.lesson().is_some() {
+            return self.course.resume(place, saved, &mut self.player);
+        }
+        let speed = self.player.playback.speed();
+        let start = match &saved.lesson {
+            Some(lesson) => self.course.start_of_copy(lesson)?,
+            None => {
+                let scenario = saved.scenario()?;
+                let position = self.library.scenarios().iter().position(|known| *known == scenario);
+                let seed = scenario.setup.seed;
+                ActiveRun::start(scenario, position, seed, speed)
+            }
+        };
+        saved.replay(place, start, speed, &mut self.player)
+    }
+
+    /// Tells the user that the run which has left the screen is kept, and offers the way back. `view` has shown it.
+    pub(super) fn announce_kept_run(&mut self, view: PageView) {
+        let (words, way_back) = match self.player.kept_run.take() {
+            Some(KeptRun::Replaced) => (text::branches::KEPT, LibraryMsg::ReturnToReplaced),
+            Some(KeptRun::Left(place)) if place != self.run().place => {
+                (text::branches::KEPT, LibraryMsg::ReturnTo { place, view })
+            }
+            Some(KeptRun::Log(place)) => {
+                (text::message_log::KEPT, LibraryMsg::ReturnTo { place, view: PageView::Laboratory })
+            }
+            _ => return,
+        };
+        let notice = NoticeView::short(Tone::Plain, words.get());
+        self.player
+            .notices
+            .append(notice.offering(text::branches::RETURN.to_string(), vec![way_back.into()]));
+    }
+
+    fn go_or_begin(&mut self, place: Place, view: PageView, scenario: Scenario) {
+        let had_run = self.player.places.has(&place);
+        if self.go(&place, view) {
+            return;
+        }
+        self.player.load_at(Destination::Place(place), scenario, None);
+        self.chosen_view = view;
+        if had_run {
+            self.player.notices.show(NoticeView::short(Tone::Bad, text::share::BOOKMARK_LOST.get()));
+        }
+    }
+
+    fn restore(&mut self, place: &Place) -> Option<()> {
+        // While the page connects to a cluster, the last run is still on the screen.
+        if self.run().place == *place {
+            self.live.stop_watching();
+            return Some(());
+        }
+        if self.player.resume_recording(place) {
+            return Some(());
+        }
+        match self.player.places.take(place)? {
+            Bookmark::Run(saved) => self.restore_run(place.clone(), *saved),
+            Bookmark::LinkedLog => None,
+            Bookmark::Recording(name) => {
+                let free_play = self.library.scenarios()[0].clone();
+                self.player.load_at(Destination::Place(place.clone()), free_play, Some(0));
+                self.player.set_playing(false);
+                let notice = NoticeView::short(Tone::Plain, text::share::recording_not_kept(&name));
+                self.player.notices.show_pause_reason(notice);
+                Some(())
+            }
+        }
+    }
+}
+
+/// Returns the scenario with which *Teach by hand* begins.
+pub(super) fn lecture_scenario() -> Scenario {
+    let scenario = TypedLogs::from_link(EQUAL_LOGS).ok().and_then(|logs| logs.by_hand());
+    scenario.expect("equal logs can exist")
+}
