@@ -49,7 +49,7 @@ pageTest("Two frames with the same task keep their own runs over a reload", EMPT
   await page.route(`${url}blog`, (route) => route.fulfill({ contentType: "text/html", body }));
   await page.goto(`${url}blog`);
   const frames = page.mainFrame().childFrames();
-  const crashed = ["node-1", "node-2"];
+  const crashed = ["node-1", "node-4"];
   for (const [index, inner] of frames.entries()) {
     await choose(inner, crashed[index], "Crash");
     await becomes(inner, crashed[index], { role: "down" });

@@ -164,12 +164,12 @@ pageTest("A task goes on when another page links to it again, and after Back to 
   await page.goto("about:blank");
   await openPage("#lesson=2.5");
   await becomes(page, "node-1", { role: "down" });
-  await choose(page, "node-2", "Crash");
-  await becomes(page, "node-2", { role: "down" });
+  await choose(page, "node-4", "Crash");
+  await becomes(page, "node-4", { role: "down" });
   await page.goBack();
   await page.goBack();
   await pageIs(page, "task");
-  await becomes(page, "node-2", { role: "down" });
+  await becomes(page, "node-4", { role: "down" });
 });
 
 pageTest("Forward returns to the laboratory's changes of a question's run", { fragment: "#lesson=2.2" }, async ({ page }) => {
@@ -191,6 +191,9 @@ pageTest("A shared run of Play leads back to the first example", FIRST_VISIT, as
   assert.equal(await wayBack.count(), 0);
   await page.getByRole("button", { name: "Share and save", exact: true }).click();
   const link = await page.getByRole("textbox", { name: "Link", exact: true }).inputValue();
+  await page.getByRole("dialog").press("Escape");
+  await page.getByRole("button", { name: "Undo" }).click();
+  await becomes(page, "node-2", { role: "follower" });
   await page.goto("about:blank");
   await openPage(new URL(link).hash);
   await becomes(page, "node-2", { role: "down" });
