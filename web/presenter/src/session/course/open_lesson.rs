@@ -168,6 +168,8 @@ impl OpenLesson {
 
     /// Shows the step that a link names. If the lesson is shorter, shows its last page, and says so.
     pub(super) fn go_to_step(&mut self, step: usize, player: &mut Player) {
+        // The run may stay, but the notice of an earlier link must not.
+        player.notices.dismiss();
         self.go_to(self.attempt.first_page_of(step), player);
         let last = self.progress().at;
         if step > last {

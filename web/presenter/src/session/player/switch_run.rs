@@ -166,6 +166,10 @@ impl Player {
         self.run.place = self.places.new_place();
         self.run.is_touched = false;
         self.run.replaced = ReplacedRuns::default();
+        // The replaced runs stay at the old place.
+        if self.notices.offers(&LibraryMsg::ReturnToReplaced.into()) {
+            self.notices.dismiss();
+        }
     }
 
     fn begin_again(&mut self, mut run: ActiveRun) {

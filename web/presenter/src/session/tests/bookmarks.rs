@@ -62,7 +62,8 @@ pub(super) fn assert_same(before: &PageSession, after: &PageSession) {
             // A lesson opens paused.
             session.player.is_playing() && session.place().lesson().is_none(),
             session.standing(),
-            session.link_to_place(),
+            session.faq_entry().map(|entry| &entry.id),
+            session.course.open().map(|open| open.unit),
             session.run().scenario.clone(),
         )
     };
