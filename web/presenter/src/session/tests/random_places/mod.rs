@@ -75,9 +75,14 @@ impl Visitor<'_> {
     fn check(&mut self, step: impl FnOnce(&mut Self)) {
         let left = self.model.entry();
         let was_touched = self.model.runs().present.is_touched;
+        let place_count = self.model.places.len();
         step(self);
         let entry = self.model.entry();
-        if entry.key != left.key && was_touched {
+        // The copy of a card's run leaves that run on the screen, and an earlier notice too.
+        let is_new_place = self.model.places.len() > place_count;
+        let is_copy =
+            matches!(left.key, Key::Cards(_)) && entry.view != Learn && self.model.runs().way_back.is_some();
+        if entry.key != left.key && was_touched && !(is_new_place && is_copy) {
             self.way_back = Some(WayBack::Entry(left));
         }
         if !self.has_notice() {
