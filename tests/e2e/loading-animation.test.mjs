@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 import { becomes, frame, leader, time } from "./page-actions.mjs";
 
-const FIRST = { open: false, firstVisit: true, serviceWorkers: "block" };
+const FIRST = { open: false, firstVisit: true };
 
 /** Opens the page, and holds its program back. Returns the function that lets it arrive. */
 async function withoutProgram(page, url) {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { accessibilityFindings, pageTest } from "./harness.mjs";
 import { DIST } from "./static-server.mjs";
 
-const FIRST = { open: false, firstVisit: true, serviceWorkers: "block" };
+const FIRST = { open: false, firstVisit: true };
 const WHAT_RAFT_IS = /^Servers can fail, so Raft keeps the same data/;
 const MOVING = /five servers are electing their first leader/;
 const STILL = /Each circle is a server/;
