@@ -3,6 +3,7 @@
 use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_core::time::Micros;
 
+use super::go::lecture_scenario;
 use super::player::Player;
 use super::run::ActiveRun;
 use super::{NoticeView, PageSession, Tone, play_scenario};
@@ -85,7 +86,12 @@ impl PageSession {
 fn restart(seed: u64, player: &mut Player) {
     if player.run.is_recording() {
         player.seek(Micros::ZERO);
-    } else {
-        player.restart(seed);
+        return;
     }
+    let mut scenario = player.run.scenario.clone();
+    // *Break it* has made the teacher's moves a part of the scenario. No other button leads to an empty lecture.
+    if player.run.place == Place::Lecture {
+        scenario = Scenario { setup: scenario.setup, ..lecture_scenario() };
+    }
+    player.restart(scenario, seed);
 }

@@ -66,9 +66,8 @@ impl Player {
         self.begin(ActiveRun::start(scenario, library_index, seed, speed), handover);
     }
 
-    /// Starts the present scenario again.
-    pub(in crate::session) fn restart(&mut self, seed: u64) {
-        let scenario = self.run.scenario.clone();
+    /// Starts the present run again, from this scenario and seed.
+    pub(in crate::session) fn restart(&mut self, scenario: Scenario, seed: u64) {
         let mut run = ActiveRun::start(scenario, self.run.library_index, seed, self.playback.speed());
         run.is_touched = seed != self.run.seed;
         self.begin_again(run);

@@ -58,6 +58,20 @@ fn the_lecture_goes_on_after_back() {
 }
 
 #[test]
+fn start_over_empties_a_lecture_from_which_a_rule_was_left_out() {
+    let mut tab = Tab::at("#view=play");
+    tab.send(ByHandMsg::Begin);
+    tab.send(ClusterMsg::Elect(1));
+    tab.send(ByHandMsg::SwitchRule("commit-only-current-term"));
+    assert_eq!(tab.session.run().moves().len(), 1);
+    tab.start_over();
+    assert_eq!(tab.session.run().moves().len(), 0);
+    assert_eq!(tab.session.world().setup().without.len(), 1);
+    tab.send(BranchMsg::Undo);
+    assert_eq!(tab.session.run().moves().len(), 1);
+}
+
+#[test]
 fn back_shows_the_new_attempt_at_a_task_and_undo_the_old_one() {
     let mut tab = Tab::at("#lesson=2.5");
     tab.crash_in_laboratory();
