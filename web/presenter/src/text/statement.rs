@@ -45,8 +45,8 @@ pub(crate) fn bare_state(state: &State, world: &World) -> String {
     worded_state(state, world, false)
 }
 
-/// With `may_cite_rule`, a sentence may add what follows from Raft's rules. For example, "… ask for votes" continues
-/// with "and at most one can win", which would be false in a run where servers may vote twice.
+/// With `may_cite_rule`, a sentence may add what follows from Raft's rules. For example, "… cannot reach a majority"
+/// continues with "so it commits nothing new", which would be false in a run where a leader needs no majority.
 fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
     match *state {
         State::TooFewRunning { running, voters, has_lost_disks } => {
@@ -175,8 +175,11 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
         State::TwoLeaders { old, new, is_same_term: true } => {
             tr!("{old} and {new} both lead in the same term.")
         }
-        State::TwoLeaders { old, new, .. } => {
+        State::TwoLeaders { old, new, .. } if may_cite_rule => {
             tr!("{old} has not heard that {new} leads a later term.")
+        }
+        State::TwoLeaders { old, new, .. } => {
+            tr!("{old} still acts as the leader, although {new} leads in a later term.")
         }
         State::LateCandidate { node, leader } => {
             tr!("{node} still waits for votes, although {leader} has won.")

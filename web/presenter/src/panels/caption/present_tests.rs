@@ -1,14 +1,14 @@
 //! The caption is about the present, also for a user who pauses.
 
 use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{Fact, NodeId, RoleName};
+use mini_raft_core::raft::{Fact, NodeId, RoleName, Rule};
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
 use super::truth_tests::Page;
 use crate::analysis::news::News;
 use crate::msg::{ClusterMsg, NetworkUpdate, PageView, PlaybackMsg};
 use crate::session::PageSession;
-use crate::test_support::random_runs::{THESIS, playing, scenario, set};
+use crate::test_support::random_runs::{PAPER, THESIS, playing, scenario, set};
 
 /// Whether this later event is the next step of the news. The random runs ask that of each event since the news.
 pub(super) fn is_next_step(news: &News, event: &Event) -> bool {
@@ -83,6 +83,20 @@ fn two_leaders_matter_more_than_a_broken_link() {
     page.session.update(ClusterMsg::Partition(vec![3, 4]));
     page.read_until("node-4 still acts as the leader, but only");
     assert!((0..200).all(|_| page.read().starts_with("node-4 still acts")), "{}", page.read());
+}
+
+#[test]
+fn a_leader_that_ignores_later_terms_is_not_said_to_have_missed_them() {
+    let mut without_rule = scenario(1, 5, PAPER);
+    without_rule.setup.without.push(Rule::HigherTermAdopted);
+    let (mut page, old) = with_leader(playing(&without_rule, 0.1));
+    page.session.update(ClusterMsg::Isolate(old));
+    page.read_until("is cut off and still acts as the leader");
+    let new = page.session.world().leader().expect("the others have elected one").0;
+    // Only the replies of the followers tell the old leader of the new term.
+    page.session.update(ClusterMsg::HealAll);
+    page.session.update(ClusterMsg::CutBoth(old, new));
+    page.read_until(&format!("node-{old} still acts as the leader, although node-{new} leads"));
 }
 
 #[test]
