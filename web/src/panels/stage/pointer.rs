@@ -29,6 +29,7 @@ const LIT: &str = "lit";
 const HAS_TARGET: &str = "has-target";
 /// How far the pointer may slip off its target during a click, in CSS pixels. A longer way cancels the click.
 const SLIP_MAX: f64 = 16.0;
+const MIDDLE_BUTTON: i16 = 1;
 
 /// The pointer on the stage. Copies are handles to the same state.
 #[derive(Clone, Copy)]
@@ -114,6 +115,10 @@ impl Pointer {
     /// Chooses the target of a press. This cannot wait for the click, whose position a browser moves onto its own choice.
     pub(super) fn press(self, event: &PointerEvent) {
         self.cancel();
+        // No click follows this press, so it would stay, and take the next press of the Menu key.
+        if event.button() == MIDDLE_BUTTON {
+            return;
+        }
         let Some(hit) = target_of(event).filter(|hit| closest(hit, STAGE_PARTS).is_some()) else { return };
         let start = position_of(event);
         let is_finger = is_finger(event);

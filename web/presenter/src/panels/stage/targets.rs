@@ -6,8 +6,7 @@
 use super::view::LinksView;
 use crate::cluster_view::nodes::LaneView;
 use crate::graphics::plane::{LineSegment, Point, Rectangle};
-use crate::stage_layout::geometry::ARROW_OFFSET;
-use crate::stage_layout::geometry::RouteEnd;
+use crate::stage_layout::geometry::{ARROW_OFFSET, RouteEnd};
 
 /// How far beside a line or a button the pointer still reaches it, in CSS pixels.
 const REACH: f64 = 12.0;
@@ -82,7 +81,7 @@ impl Targets<'_> {
         }
         if let Some(links) = self.links {
             for lane in visible_lanes(links) {
-                nearest.offer(lane_beside(links, lane, point), drawn_line(links, lane).distance(point));
+                nearest.offer(lane_beside(links, lane, point), distance_from_lane(links, lane, point));
             }
         }
         nearest.target
@@ -126,9 +125,11 @@ fn as_drawn(links: &LinksView, lane: &LaneView, point: Point) -> Point {
     if is_arrow { point.moved(centre_line(links, lane).normal(), -ARROW_OFFSET) } else { point }
 }
 
-fn drawn_line(links: &LinksView, lane: &LaneView) -> LineSegment {
+/// The room between two arrows still belongs to their link, so a second click heals what the first one has cut.
+fn distance_from_lane(links: &LinksView, lane: &LaneView, point: Point) -> f64 {
     let line = centre_line(links, lane);
-    LineSegment { from: as_drawn(links, lane, line.from), to: as_drawn(links, lane, line.to) }
+    let drawn = LineSegment { from: as_drawn(links, lane, line.from), to: as_drawn(links, lane, line.to) };
+    drawn.distance(point).min(line.distance(point))
 }
 
 fn cross_centre(links: &LinksView, lane: &LaneView) -> Point {
@@ -306,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn an_arrow_is_the_target_where_it_is_drawn_and_not_where_its_link_was() {
+    fn an_arrow_is_the_target_where_it_is_drawn() {
         let links = five_servers(&[(2, 0)]);
         let line = line_of(&links, 0, 2);
         let arrow =
@@ -314,6 +315,22 @@ mod tests {
         let crossing = arrow.at(arrow.crossing(&line_of(&links, 4, 1)).expect("a crossing"));
         let point = crossing.moved(arrow.heading(), -3.0);
         assert_eq!(only(&links).at(point), Some(Target::Lane { from: 0, to: 2 }));
+    }
+
+    #[test]
+    fn a_direction_stays_the_target_after_it_was_cut() {
+        let whole = five_servers(&[]);
+        for (from, to) in [(4, 1), (1, 3), (0, 2)] {
+            let cut = five_servers(&[(from, to)]);
+            let line = line_of(&whole, from, to);
+            let lane = Some(Target::Lane { from, to });
+            for percent in 0..100 {
+                let point = right_of(&line, f64::from(percent) / 100.0, 1.0);
+                if only(&whole).at(point) == lane {
+                    assert_eq!(only(&cut).at(point), lane, "at {percent} %");
+                }
+            }
+        }
     }
 
     #[test]
