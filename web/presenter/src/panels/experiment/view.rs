@@ -54,7 +54,8 @@ pub fn experiment_view(session: &PageSession) -> Option<ExperimentView> {
         let (_, actions) = step.button.get_or_insert_with(|| (tr!("Go on"), Vec::new()));
         actions.push(Msg::Playback(PlaybackMsg::Play));
     }
-    let acted_at = session.run().last_action_at();
+    // The last result stays, because a visitor who heals link by link is still clicking when it comes.
+    let acted_at = if next.is_some() { session.run().last_action_at() } else { None };
     let news = results.done().iter().filter(|(_, at)| acted_at.is_none_or(|acted_at| acted_at < *at));
     // The answer to a write follows its commit, and must not hide what that has shown.
     // So this takes the latest result, but the result of `Write` only if there is no other.

@@ -261,6 +261,8 @@ fn the_button_alone_shows_each_result_in_turn() {
         assert_all_end_with(&mut session, "Seoul", case);
         // Paris is there once, and Rome is gone.
         assert!(session.world().machines().iter().all(|it| entries(it).len() == 3), "case {case}");
+        session.update(ClusterMsg::Crash(0));
+        assert!(card(&session).success.is_some_and(|words| words.starts_with(table[4].1)), "case {case}");
     }
 }
 
