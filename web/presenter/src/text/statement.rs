@@ -129,7 +129,7 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
             tr!("{node} has too few votes to win term {term}.")
         }
         State::Reading { leader } => {
-            tr!("{leader} first asks a majority whether it still leads.")
+            tr!("For your read, {leader} asks a majority whether it still leads.")
         }
         State::Answering(ref answer) => read_answer(answer, may_cite_rule && asks_majority(world)),
         State::OldEntries { leader } => {
@@ -158,7 +158,7 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
         }
         State::Joint { leader, old, new } => tr!("{leader} goes from {old} to {new} voters."),
         State::Recovering { node } => {
-            tr!("{node} must rebuild its data from committed entries.")
+            tr!("{node} kept its log, but must rebuild its data.")
         }
         State::Behind { node, leader } => tr!("{node} is behind: {leader} sends what is missing."),
         State::LeaderCutOff { leader: old } if is_old_leader(world, old) => {
@@ -218,8 +218,8 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
             running
         ),
         State::Degraded { leader, running, voters } => trn!(
-            "{leader} leads, and 1 of {voters} is still a majority.",
-            "{leader} leads, and {running} of {voters} are still a majority.",
+            "{leader} leads, and 1 of {voters} servers is still a majority.",
+            "{leader} leads, and {running} of {voters} servers are still a majority.",
             running
         ),
         State::Leading { leader } if world.machines().len() == 1 => {
@@ -324,13 +324,13 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
         News::Paused { node } => tr!("{node} pauses, which looks like a crash to the others."),
         News::Resumed { node } => full_stop(&tr!("{node} resumes")),
         News::Cut { from, to, both: true } => {
-            tr!("The link between {from} and {to} breaks silently.")
+            tr!("The link between {from} and {to} breaks. Nobody is told.")
         }
         News::Cut { from, to, both: false } => {
-            tr!("The link from {from} to {to} breaks silently.")
+            tr!("The link from {from} to {to} breaks. Nobody is told.")
         }
         News::Partitioned if may_cite_rule => {
-            tr!("Several links break, and only a majority can decide.")
+            tr!("Several links break. A change still needs a majority.")
         }
         News::Partitioned => tr!("Several links break."),
         News::Healed { link: Some((one, other)) } => tr!("The link between {one} and {other} heals."),

@@ -700,9 +700,9 @@ fn the_captions_tell_of_an_election_a_write_a_crash_and_a_restart() {
         "There is no leader. Each ring is a server’s timer.",
         "node-3 times out and asks for votes.",
         "node-3 becomes the leader of term 2 with a majority.",
-        "node-3 leads, and 4 of 5 are still a majority.",
+        "node-3 leads, and 4 of 5 servers are still a majority.",
         "node-1 restarts with its log.",
-        "node-1 must rebuild its data from committed entries.",
+        "node-1 kept its log, but must rebuild its data.",
         "node-3 is the leader, and its heartbeats restart the timers.",
     ];
     assert_eq!(told, expected);

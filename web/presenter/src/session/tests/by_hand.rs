@@ -164,7 +164,7 @@ fn a_screen_reader_hears_the_moves_and_not_the_commands_that_steer_them() {
     assert_eq!(
         heard,
         "S1 becomes the leader of term 2 with a majority. \
-         The leader, S1, has crashed, so its heartbeats stop. The link from S2 to S3 breaks silently."
+         The leader, S1, has crashed, so its heartbeats stop. The link from S2 to S3 breaks. Nobody is told."
     );
 }
 

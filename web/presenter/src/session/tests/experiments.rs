@@ -326,7 +326,7 @@ fn the_speech_says_what_a_side_can_do_only_after_the_visitor_has_tried() {
     assert_eq!(spoken_split(&session), "Several links break.");
 
     press(&mut session);
-    assert_eq!(spoken_split(&session), "Several links break, and only a majority can decide.");
+    assert_eq!(spoken_split(&session), "Several links break. A change still needs a majority.");
 }
 
 #[test]

@@ -395,7 +395,7 @@ fn a_screen_reader_hears_of_links_and_commits_in_one_sentence_each() {
     session.update(PlaybackMsg::SetSpeed(1.0));
     session.hear();
     session.update(ClusterMsg::Isolate(leader));
-    assert_eq!(session.hear(), ["Several links break, and only a majority can decide."]);
+    assert_eq!(session.hear(), ["Several links break. A change still needs a majority."]);
     session.update(ClusterMsg::Rejoin(leader));
     assert_eq!(session.hear(), ["The links heal, and messages flow again."]);
     session.advance(2_000.0, || false);
