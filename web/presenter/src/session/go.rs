@@ -41,13 +41,23 @@ impl PageSession {
         self.go_or_begin(Place::Lecture, PageView::Play, lecture_scenario());
     }
 
-    /// Gives a place to the run with which the page has started, because no link and no bookmark has replaced it.
+    /// Gives a place to the run with which the page has started, if no link and no bookmark has replaced it.
     pub(super) fn find_place_for_first_run(&mut self) {
-        if !self.shows_first_example() {
+        if *self.place() != Place::Unnamed {
+            return;
+        }
+        let has_run_of_play = self.player.places.has(&Place::Play);
+        // Going to Play's run would cancel what the link has begun.
+        if !self.shows_first_example() || (has_run_of_play && self.is_preparing_run()) {
             self.player.run.place = self.player.places.new_place();
-        } else if !self.player.places.has(&Place::Play) || !self.go(&Place::Play, self.view()) {
+        } else if !has_run_of_play || !self.go(&Place::Play, self.view()) {
             self.player.run.place = Place::Play;
         }
+    }
+
+    /// Whether the page searches for a run, or reads one.
+    pub(super) fn is_preparing_run(&self) -> bool {
+        self.counterexamples.is_searching() || self.is_reading()
     }
 
     /// Stores the run on the screen at its place.

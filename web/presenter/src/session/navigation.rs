@@ -232,8 +232,10 @@ impl<B: Browser> Navigation<B> {
         let link = self.browser.fragment();
         let is_link = fragment::parse(&link).is_some();
         session.update(Msg::OpenLink(link));
-        let is_busy = session.counterexamples.is_searching() || session.is_reading();
+        let is_busy = session.is_preparing_run();
         let has_failed = session.player.notices.current().tone == Tone::Bad;
+        // Play's run must appear now, because it would later remove a warning, or end the pause for reduced motion.
+        session.find_place_for_first_run();
         if is_link && (is_busy || has_failed) { LinkProgress::Pending } else { LinkProgress::Done }
     }
 
@@ -249,9 +251,7 @@ impl<B: Browser> Navigation<B> {
 
     /// Notes what the current entry shows, and saves it. Returns the id that the entry needs.
     fn enter(&mut self, session: &mut PageSession, progress: LinkProgress) -> HistoryId {
-        if *session.place() == Place::Unnamed {
-            session.find_place_for_first_run();
-        }
+        session.find_place_for_first_run();
         let place = session.place().clone();
         let places = &mut session.player.places;
         let named = if progress == LinkProgress::Pending { places.new_place() } else { place.clone() };

@@ -11,12 +11,12 @@ fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
     session.update(CounterexampleMsg::Open { rules, harm });
 }
 
-/// Every stored counterexample opens at the moment before its property breaks, and the next event breaks it. With the rule,
-/// nothing is broken at that time.
 fn is_broken(session: &PageSession) -> bool {
     session.counterexample().expect("a counterexample").is_broken(session.run())
 }
 
+/// Every stored counterexample opens at the moment before its property breaks, and the next event breaks it. With the rule,
+/// nothing is broken at that time.
 #[test]
 fn every_rule_breaks_at_the_next_event() {
     let mut session = session();

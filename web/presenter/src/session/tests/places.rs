@@ -345,6 +345,28 @@ fn a_damaged_bookmark_is_reported_once() {
 }
 
 #[test]
+fn a_link_opens_its_message_log_although_play_has_a_run() {
+    let mut tab = Tab::at("#view=play");
+    tab.crash(1);
+    tab.visit("#messages=example");
+    tab.play_until("the log", |session| session.message_log().is_some());
+    tab.send(Msg::SwitchView(Play));
+    assert_eq!(tab.crashed(), [1]);
+}
+
+#[test]
+fn a_lost_bookmark_is_reported_although_play_has_a_run() {
+    let mut tab = Tab::at("#view=play");
+    tab.crash(1);
+    tab.send(LibraryMsg::Load(0));
+    let id = tab.session.place().to_string();
+    // After this, the page does not save its run again when it is hidden.
+    tab.browser().storage.set(&id, "{");
+    tab.reload();
+    assert_eq!((tab.notice(), tab.crashed()), (BOOKMARK_LOST.get(), vec![1]));
+}
+
+#[test]
 fn without_storage_only_the_oldest_numbered_places_are_dropped() {
     let mut tab =
         Tab::in_browser(FakeBrowser { forbids_storage: true, ..FakeBrowser::default() }, "#view=play");
