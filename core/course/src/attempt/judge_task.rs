@@ -32,14 +32,6 @@ impl Attempt {
         matches!(self.state.run_of, RunOf::Task(_))
     }
 
-    /// The task to which the lesson's run belongs, if the student can still solve it there.
-    pub fn unfinished_task(&self, run: &Run) -> Option<usize> {
-        let RunOf::Task(task) = self.state.run_of else { return None };
-        let can_be_solved =
-            !self.state.was_shown && matches!(self.standing_of(TASK_JUDGE, run), Some(Standing::Open(_)));
-        can_be_solved.then_some(task)
-    }
-
     /// How the current card or task stands in the lesson's run; `None` if only the student knows.
     pub fn standing(&self, run: &Run) -> Option<Standing> {
         self.standing_of(self.judge_index()?, run)
