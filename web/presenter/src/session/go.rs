@@ -111,6 +111,8 @@ impl PageSession {
     pub(super) fn announce_kept_run(&mut self, view: PageView) {
         let (words, way_back) = match self.player.kept_run.take() {
             Some(KeptRun::Replaced) => (text::branches::KEPT, LibraryMsg::ReturnToReplaced),
+            // In Learn, Play's run only stands beside the list of lessons, so nobody misses it.
+            Some(KeptRun::Left(Place::Play)) if view == PageView::Learn => return,
             Some(KeptRun::Left(place)) if place != self.run().place => {
                 (text::branches::KEPT, LibraryMsg::ReturnTo { place, view })
             }

@@ -110,6 +110,15 @@ fn the_list_of_lessons_does_not_bring_back_a_replaced_run() {
 }
 
 #[test]
+fn a_lesson_that_is_chosen_from_the_list_says_nothing_of_the_run_of_play() {
+    let mut tab = Tab::at("#view=play");
+    tab.crash(1);
+    tab.send(Msg::ShowCourse);
+    tab.send(CourseMsg::Open(Unit::Lesson(1)));
+    assert_eq!(tab.notice(), "");
+}
+
+#[test]
 fn undo_in_the_list_of_lessons_does_not_lead_to_a_task() {
     let mut tab = Tab::at("#lesson=2.5");
     tab.crash(1);
