@@ -178,10 +178,12 @@ pageTest("An embedded page gets no text, however long it waits", FIRST, async ({
   }
 });
 
-pageTest("An embed is bare from the start, even if its link is escaped", FIRST, async ({ page, url }) => {
-  for (const fragment of ["#lesson=3&embed=stage", "#lesson=3&amp;embed=stage", "#lesson%3D3%26embed%3Dstage"]) {
-    await withoutProgram(page, url + fragment);
-    assert.equal(await page.locator(".loading-name").isVisible(), false, fragment);
+pageTest("The loading screen finds the language and the embed in each link in which the program does", FIRST, async ({ page, url }) => {
+  for (const { delivered, meant } of await readJson(new URL("../data/delivered_links.json", import.meta.url))) {
+    await withoutProgram(page, url + delivered);
+    const tag = await page.evaluate(async () => (await window.languages.first)?.tag);
+    assert.equal(tag, /lang=([^&]*)/.exec(meant)?.[1], delivered);
+    assert.equal(await page.locator(".loading-name").isVisible(), !meant.includes("&embed"), delivered);
   }
 });
 

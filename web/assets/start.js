@@ -279,11 +279,13 @@
   /**
    * Returns the fragment without what chat and mail programs do to a link: they escape its signs, put invisible characters
    * into it, and append the text after it. The program does the same in `as_meant` (web/presenter/src/links/fragment.rs).
+   * Both are tested with tests/data/delivered_links.json.
    */
   function linkAsMeant() {
     var text = percentDecoded(percentDecoded(location.hash)).replace(/&amp;/g, "&");
-    var visible = text.replace(/[\\\t\n\r\u00ad\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff]/g, "");
-    var link = /^#?([\w.,=&-]*)/.exec(visible)[1].replace(/[.,&]+$/, "");
+    var visible = text.replace(/[^ -\uffff]|[\\\x7f-\x9f\u00ad\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff]/g, "");
+    var pattern = /logs=/.test(visible) ? /^#?([\w.,=&/-]*)/ : /^#?([\w.,=&-]*)/;
+    var link = pattern.exec(visible)[1].replace(/[.,&]+$/, "");
     return link && "#" + link;
   }
 

@@ -390,6 +390,17 @@ mod tests {
         }
     }
 
+    /// `web/assets/start.js` reads the link before the program is there. A browser test gives it the same list.
+    #[test]
+    fn the_program_reads_the_links_with_which_the_loading_screen_is_tested() {
+        let list = include_str!("../../../../tests/data/delivered_links.json");
+        let links: Vec<serde_json::Value> = serde_json::from_str(list).expect("JSON");
+        for link in links {
+            let delivered = link["delivered"].as_str().expect("a link");
+            assert_eq!(as_meant(delivered), link["meant"], "{delivered}");
+        }
+    }
+
     #[test]
     fn an_embedded_page_links_to_the_whole_one() {
         assert_eq!(
