@@ -107,6 +107,32 @@ pageTest("The page reports a failure in the first steps of its start script", SA
   await page.getByText("The page could not start.").waitFor();
 });
 
+pageTest("Scripts of a host or an extension may fail while the page starts", { open: false, allow: [/on purpose|absent|404/] }, async ({ page, url }) => {
+  const foreign = `<script src="./absent.js"></script><script type="module">import "./absent-module.js";</script>
+    <script>Promise.reject(new Error("rejected on purpose")); throw new Error("thrown on purpose");</script>`;
+  await page.route(url, async (route) => {
+    const response = await route.fetch();
+    const withoutPolicy = (await response.text()).replace(/<meta http-equiv="Content-Security-Policy"[^>]*>/, "");
+    await route.fulfill({ response, body: withoutPolicy.replace("</head>", `${foreign}</head>`) });
+  });
+  let arrive;
+  const arrived = new Promise((resolve) => (arrive = resolve));
+  await page.route(/\.wasm$/, (route) => arrived.then(() => route.continue()));
+  const rejected = page.waitForEvent("pageerror", (error) => error.message === "rejected on purpose");
+  await page.goto(url + PAUSED);
+  await rejected;
+  assert.equal(await page.locator("#start-progress").count(), 1, "the page still shows its progress");
+  arrive();
+  await page.locator("[data-clock]").waitFor({ state: "attached" });
+  assert.equal(await page.locator("#start").count(), 0);
+});
+
+pageTest("The page says that it could not start if its module is cut short", { open: false, allow: [/^exception: /] }, async ({ page, url }) => {
+  await page.route(/\/mini-raft-web[^/]*\.js$/, (route) => route.fulfill({ contentType: "text/javascript", body: "export default function (" }));
+  await page.goto(url);
+  await page.getByText("The page could not start.").waitFor();
+});
+
 // The copy cannot import its module, and that exception has no text.
 const COPIED = { fragment: "#s=default&t=1000000", allow: [/^exception: $/] };
 

@@ -15,7 +15,7 @@
     // An entry of the history that the page has named shows what the user did there.
     const opensNothing = /^(#lang=[^&]*)?$/.test(location.hash);
     if (opensNothing && history.state === null && page.link) location.hash = page.link + location.hash.replace("#", "&");
-    if (window.program) unpack();
+    if (window.program) unpack().catch(window.program.fail);
   }
 
   /** Adds the parts as index.html does, and starts the program. */

@@ -33,16 +33,20 @@
   /** Called once if the program cannot start. */
   var giveUp = function () {};
 
-  // This comes first, so that it reports a failure of the steps below too.
   listenForFailures();
-  anticipateLook();
-  problem = obstacle();
-  languages = JSON.parse(document.getElementById("languages").text);
-  // The oldest browsers get their advice in English.
-  if (window.fetch) window.languages = { list: languages, first: firstLanguage(), find: languageWith, load: load, translate: translate };
-  if (problem) {
-    startLanguageTimeout();
-  } else {
+  try {
+    begin();
+  } catch (error) {
+    failToStart(error);
+  }
+
+  function begin() {
+    anticipateLook();
+    problem = obstacle();
+    languages = JSON.parse(document.getElementById("languages").text);
+    // The oldest browsers get their advice in English.
+    if (window.fetch) window.languages = { list: languages, first: firstLanguage(), find: languageWith, load: load, translate: translate };
+    if (problem) return startLanguageTimeout();
     window.program = prepare();
     window.firstRequest = askWhoServes();
     window.firstRequest.response.then(playAnimation);
@@ -80,8 +84,8 @@
 
   /**
    * Begins the download. `start` takes wasm-bindgen's function, which compiles the program while it arrives, and the
-   * program of a saved file. `running` resolves with a copy of the response for web/offline/register.js when the
-   * program runs, and with nothing if it cannot start.
+   * program of a saved file. `fail` takes the error of a file that cannot be unpacked. `running` resolves with a copy of
+   * the response for web/offline/register.js when the program runs, and with nothing if it cannot start.
    */
   function prepare() {
     var onSettled;
@@ -91,14 +95,14 @@
     giveUp = function (error) {
       onSettled();
       // The host may have sent a wrong file, which the browser's own cache would keep for the next visit.
-      var module = document.querySelector("link[rel=modulepreload]");
-      var suspect = error instanceof WebAssembly.CompileError ? file.program : module && module.href;
+      var suspect = error instanceof WebAssembly.CompileError ? file.program : moduleUrl();
       if (file.program && suspect) fetch(suspect, { cache: "reload" }).then(discard).catch(function () {});
     };
     if (file.program) download = beginDownload("default");
     return {
       url: file.program && new URL(file.program, location.href).href,
       running: running,
+      fail: failToStart,
       start: function (init, unpacked) {
         var starting = unpacked ? init({ module_or_path: unpacked }) : startFromDownload(init);
         starting.then(function (wasm) {
@@ -106,7 +110,7 @@
           onSettled(download && download.copy);
           startLanguageTimeout();
           dispatchEvent(new CustomEvent("TrunkApplicationStarted", { detail: { wasm: wasm } }));
-        });
+        }, failToStart);
       },
     };
   }
@@ -454,24 +458,44 @@
     notice.firstChild.style.cssText = "display: block; margin-bottom: 0.5em; font-size: 22px";
   }
 
-  function failed(error) {
-    if (!started && !problem) {
-      problem = [
-        phrase("The page could not start."),
-        file.program
-          ? phrase("Check your connection, and load the page again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari.")
-          : phrase("The file may be damaged: get it again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari."),
-      ];
-      startLanguageTimeout();
-      giveUp(error);
-    } else if (started && !problem && error instanceof WebAssembly.RuntimeError) {
-      problem = [
-        phrase("The page has stopped."),
-        phrase("This is a bug, and not your fault. Reload the page to continue. If you report it, add this: {reason}"),
-        complaint,
-      ];
-    }
+  /** Reports an error of a step of the start, and passes it on to the console. */
+  function failToStart(error) {
+    showFailedStart(error);
+    throw error;
+  }
+
+  function showFailedStart(error) {
+    if (started || problem) return;
+    problem = [
+      phrase("The page could not start."),
+      file.program
+        ? phrase("Check your connection, and load the page again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari.")
+        : phrase("The file may be damaged: get it again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari."),
+    ];
     showProblem();
+    startLanguageTimeout();
+    giveUp(error);
+  }
+
+  function showIfCrash(error) {
+    if (problem || !(error instanceof WebAssembly.RuntimeError)) return;
+    problem = [
+      phrase("The page has stopped."),
+      phrase("This is a bug, and not your fault. Reload the page to continue. If you report it, add this: {reason}"),
+      complaint,
+    ];
+    showProblem();
+  }
+
+  /** Returns the address of wasm-bindgen's module. A saved file has none. */
+  function moduleUrl() {
+    var link = document.querySelector("link[rel=modulepreload]");
+    return link && link.href;
+  }
+
+  /** A host or an extension may have scripts of its own in the page. If they fail, the page still starts. */
+  function isOfModule(event) {
+    return event.target.id === "launcher" || event.filename === moduleUrl();
   }
 
   function listenForFailures() {
@@ -487,12 +511,13 @@
     addEventListener(
       "error",
       function (event) {
-        if (event.error || event.target instanceof HTMLScriptElement) failed(event.error);
+        if (isOfModule(event)) showFailedStart(event.error);
+        showIfCrash(event.error);
       },
       true
     );
     addEventListener("unhandledrejection", function (event) {
-      failed(event.reason);
+      showIfCrash(event.reason);
     });
     // A site that shows a saved file may add a policy of its own, which forbids the parts that the file unpacks.
     addEventListener("securitypolicyviolation", function (event) {
@@ -505,7 +530,7 @@
       showProgress();
       showProblem();
       // A saved file that was cut short lacks the script at its end.
-      if (document.readyState === "complete" && !file.program && !window.oneFile) failed();
+      if (document.readyState === "complete" && !file.program && !window.oneFile) showFailedStart();
     });
   }
 })();
