@@ -161,6 +161,39 @@ for (const [gesture, offsets] of [["tap", [0]], ["sideways drag", [80, 60, 40, 2
   });
 }
 
+guestTest("In a frame, a touch of the timeline that the browser takes for no tap moves nothing", { link: PAUSED, hasTouch: true }, async ({ page, inner }) => {
+  const { x, y } = await middleOf(inner, ".time-track");
+  const before = await time(inner);
+  const device = await page.context().newCDPSession(page);
+  const touch = (type, ...offsets) => device.send("Input.dispatchTouchEvent", { type, touchPoints: offsets.map((right, id) => ({ id, x: x + right, y })) });
+
+  // The browser sends no click after a finger that has stopped a fling. A cancelled `touchend` has the same effect.
+  await inner.evaluate(() => addEventListener("touchend", (event) => event.preventDefault(), { once: true }));
+  await touch("touchStart", 0);
+  await touch("touchEnd");
+  await frame(inner);
+  assert.equal(await time(inner), before, "without a click");
+
+  await touch("touchStart", -30);
+  await touch("touchStart", -30, 30);
+  for (const distance of [32, 50, 70, 90]) await touch("touchMove", -distance, distance);
+  await touch("touchEnd");
+  await frame(inner);
+  assert.equal(await time(inner), before, "after a pinch");
+});
+
+guestTest("In a frame, a pen on the timeline goes to a moment only once it has tapped", { link: PAUSED }, async ({ page, inner }) => {
+  const { x, y } = await middleOf(inner, ".time-track");
+  const before = await time(inner);
+  const device = await page.context().newCDPSession(page);
+  const pen = (type, buttons) => device.send("Input.dispatchMouseEvent", { type, x, y, buttons, button: "left", clickCount: 1, pointerType: "pen" });
+  await pen("mousePressed", 1);
+  await frame(inner);
+  assert.equal(await time(inner), before);
+  await pen("mouseReleased", 0);
+  await eventually(inner, "an earlier moment", () => Number(document.querySelector(".time-track").ariaValueNow) < 2_500);
+});
+
 guestTest("After a tap on the timeline, a finger still scrolls past it", { link: PAUSED, hasTouch: true }, async ({ page, inner }) => {
   const { x, y } = await middleOf(inner, ".time-track");
   await page.touchscreen.tap(x, y);

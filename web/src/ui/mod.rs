@@ -34,7 +34,7 @@ pub use modal::{Modal, dialog_element, is_on_backdrop};
 pub use one_file::{LocalLinkWarning, SaveOneFile};
 pub use paths::Paths;
 pub use pointer::{
-    handler_of, is_finger, is_finger_in_frame, is_main_button, lets_host_scroll, position_in_handler,
+    handler_of, is_finger, is_main_button, lets_host_scroll, may_scroll_host, position_in_handler,
 };
 pub use scroll::{MoreBelow, scroll_into_view};
 pub use sentence::{around, explained, explained_with, is_long, named, node_name, sentence};

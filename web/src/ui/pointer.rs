@@ -32,7 +32,7 @@ pub fn is_finger(press: &PointerEvent) -> bool {
     press.pointer_type() == "touch"
 }
 
-/// Whether this press is a finger in a frame, which may only want to scroll the page around it (style/embed.css).
-pub fn is_finger_in_frame(press: &PointerEvent) -> bool {
-    is_finger(press) && browser::is_in_frame()
+/// Whether this press is a finger or a pen in a frame, which may only want to scroll the page around it (style/embed.css).
+pub fn may_scroll_host(press: &PointerEvent) -> bool {
+    matches!(press.pointer_type().as_str(), "touch" | "pen") && browser::is_in_frame()
 }

@@ -10,7 +10,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use super::DiagramState;
 use super::pinch::{Pinch, on_screen};
 use crate::ui::{
-    handler_of, is_finger_in_frame, is_main_button, lets_host_scroll, position_in_handler, wheel_turn,
+    handler_of, is_main_button, lets_host_scroll, may_scroll_host, position_in_handler, wheel_turn,
 };
 
 /// The shortest and the longest span in view, in microseconds.
@@ -53,7 +53,7 @@ impl DiagramState {
         // Without the capture, a drag would end at the edge of the diagram.
         let _ = handler_of(event).set_pointer_capture(event.pointer_id());
         let (from_us, to_us) = self.span();
-        let may_scroll_past = is_finger_in_frame(event) && lets_host_scroll(event);
+        let may_scroll_past = may_scroll_host(event) && lets_host_scroll(event);
         self.pointer.update_value(|pointer| {
             pointer.pressed = if may_scroll_past { None } else { Some((on_screen(event), to_us)) };
             pointer.has_dragged = false;

@@ -11,7 +11,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use super::{TimelineState, ZOOM};
 use crate::state::{deduplicated, use_shared};
 use crate::ui::{
-    For, Paths, handler_of, is_finger_in_frame, is_main_button, named, position_in_handler, watch_size,
+    For, Paths, handler_of, is_main_button, may_scroll_host, named, position_in_handler, watch_size,
     wheel_turn,
 };
 
@@ -35,14 +35,16 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
     let TimelineState { view, now_us, width, .. } = state;
     let shared = use_shared();
     let is_dragged = shared.is_timeline_dragged;
-    // Where a finger went down that may only scroll past. It seeks once it moves sideways or lifts.
+    // Where a finger or a pen went down that may only scroll past. It seeks once it moves sideways, or the browser
+    // reports a click.
     let undecided_x = StoredValue::new(None);
     let press = move |event: PointerEvent| {
         undecided_x.set_value(None);
-        if !is_main_button(&event) {
+        // A second finger begins a pinch.
+        if !is_main_button(&event) || !event.is_primary() {
             return;
         }
-        if is_finger_in_frame(&event) {
+        if may_scroll_host(&event) {
             undecided_x.set_value(Some(position_in_handler(&event).x));
             return;
         }
@@ -52,8 +54,12 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
         state.seek(state.moment_at(&event));
     };
     let drag = move |event: PointerEvent| {
-        if undecided_x.get_value().is_some_and(|x| (position_in_handler(&event).x - x).abs() > DRAG_PX) {
+        let has_moved = |x: f64| (position_in_handler(&event).x - x).abs() > DRAG_PX;
+        // A pen also moves while it hovers.
+        let is_pressed = event.buttons() != 0;
+        if is_pressed && undecided_x.get_value().is_some_and(has_moved) {
             undecided_x.set_value(None);
+            let _ = handler_of(&event).set_pointer_capture(event.pointer_id());
             is_dragged.set(true);
         }
         if is_dragged.get() {
@@ -67,12 +73,11 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             state.dispatcher.wake();
         }
     };
-    let lift = move |event: PointerEvent| {
+    let tap = move |event: MouseEvent| {
         if undecided_x.get_value().is_some() {
             state.seek(state.moment_at(&event));
         }
         undecided_x.set_value(None);
-        release();
     };
     let cancel = move |_| {
         undecided_x.set_value(None);
@@ -107,8 +112,9 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
             use:watch_size=move |new_width, _| width.set(new_width)
             on:pointerdown=press
             on:pointermove=drag
-            on:pointerup=lift
+            on:pointerup=move |_| release()
             on:pointercancel=cancel
+            on:click=tap
             on:lostpointercapture=move |_| release()
             on:wheel=on_wheel
             on:keydown=move |event| state.press_key(&event)
