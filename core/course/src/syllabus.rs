@@ -243,3 +243,26 @@ fn seconds(lesson: &Lesson) -> usize {
 fn question_name(sheet: &str, name: &str) -> String {
     format!("{sheet}.{name}")
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{Syllabus, subject};
+
+    #[test]
+    fn the_readme_lists_the_course() {
+        let readme = include_str!("../../../README.md");
+        let syllabus = Syllabus::default();
+        let lessons = syllabus.lessons();
+
+        let size = format!("has {} lessons", lessons.len());
+        assert!(readme.contains(&size), "README.md must say that the course {size}");
+
+        let mut list = String::new();
+        for (number, (name, lesson)) in lessons.iter().enumerate() {
+            list += &format!("{number}. {} ({})\n", lesson.title, subject(name));
+        }
+        // Git may check the file out with the line ends of Windows.
+        let readme = readme.replace("\r\n", "\n");
+        assert!(readme.contains(&format!("\n\n{list}\n")), "README.md must have this list:\n{list}");
+    }
+}
