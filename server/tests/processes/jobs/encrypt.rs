@@ -65,7 +65,7 @@ fn a_cluster_gets_tls_and_new_certificates_and_loses_no_write() {
     let handshake = site.done(MACHINES[0], "openssl s_client -groups X25519:P-384 -connect 10.0.0.1:8000");
     assert!(handshake.contains("Temp Key: X25519"), "any other group costs a round trip: {handshake}");
 
-    let [certificate, reload] = manual::job("Renew certificates");
+    let [reload] = manual::job("Renew certificates");
     let before = shown_certificate(&mut site, MACHINES[0]);
     site.done(MACHINES[0], &format!("cp node-1.pem node-0.pem && {reload}"));
     site.nodes.until_logged(MACHINES[0], "stay as they were: the key in node-0.key does not belong");
