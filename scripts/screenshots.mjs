@@ -9,16 +9,16 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-import { gifOf, holdFrames, record } from "../tests/e2e/animation.mjs";
+import { gifOf, holdFrames, record, recordUntil } from "../tests/e2e/animation.mjs";
 import { launchBrowser } from "../tests/e2e/browser.mjs";
 import { waitAfterInput } from "../tests/e2e/input.mjs";
-import { frame, goTo, nodes, pause, paused, speed, switchView, useTool } from "../tests/e2e/page-actions.mjs";
+import { frame, goTo, node, nodes, pause, paused, speed, switchView, useTool } from "../tests/e2e/page-actions.mjs";
 import { serveSite } from "../tests/e2e/static-server.mjs";
 
 const WIDE = { viewport: { width: 1440, height: 900 } };
 const LAPTOP = { viewport: { width: 1366, height: 700 } };
-/** Wide enough for all the moves of Figure 8 (c). */
-const LECTURE = { viewport: { width: 1640, height: 760 } };
+/** Wide enough for all the moves of `showFigure8`. */
+const LECTURE = { viewport: { width: 1760, height: 760 } };
 const PHONE = { viewport: { width: 360, height: 660 }, deviceScaleFactor: 1.5, hasTouch: true, isMobile: true };
 /** The default position of the speed slider. */
 const USUAL_SPEED = 27;
@@ -26,6 +26,8 @@ const USUAL_SPEED = 27;
 const REPAIR_MS = 1_778;
 /** The time at which the leader of `fewWrites` has just committed the last one. */
 const COMMITTED_MS = 845;
+/** The index of the first change in Play. It follows the first leader's no-op. */
+const FIRST_CHANGE = 2;
 
 /** The pictures without labels. `open` opens the page and prepares it. `only` selects the element to which a picture is cropped. */
 const PICTURES = [
@@ -139,7 +141,7 @@ async function takePicture({ name, open, only, ...options }) {
   await context.close();
 }
 
-/** Names the parts of the page. A lesson has a card and no caption, so the picture shows Play, and below it a lesson's card. */
+/** Names the parts of the page. A lesson has a card and no caption, so the picture shows Play, and below its logs a lesson's card. */
 async function showParts(path) {
   const context = await newContext({ viewport: { width: 1200, height: 640 }, colorScheme: "light" });
   const style = ".notice, .node-menu { display: none }";
@@ -155,11 +157,13 @@ async function showParts(path) {
   const lesson = await context.newPage();
   await lesson.goto(`${site.url}#lesson=3.3`);
   await addLabels(lesson, [CARD]);
-  const lower = await lesson.locator("#outline-card").screenshot({ style });
+  const card = lesson.locator("#outline-card");
+  const lower = await card.screenshot({ style });
+  const { x: cardLeft } = await card.boundingBox();
 
   const sheet = await context.newPage();
-  const images = [upper, lower].map((png) => `<img src="data:image/png;base64,${png.toString("base64")}">`);
-  await sheet.setContent(`<body style="margin: 0; display: grid; gap: 24px; background: #d5d9de">${images.join("")}</body>`);
+  const image = (png, left) => `<img style="margin-left: ${Math.floor(left)}px" src="data:image/png;base64,${png.toString("base64")}">`;
+  await sheet.setContent(`<body style="margin: 0; display: grid; gap: 12px; overflow-x: clip">${image(upper, 0)}${image(lower, cardLeft)}</body>`);
   await sheet.screenshot({ path, fullPage: true });
   console.log(path);
   await context.close();
@@ -212,28 +216,45 @@ function drawLabel(element, { name, margin = { x: 0, y: 0 }, labelAt = "top" }) 
   document.body.append(outline);
 }
 
-/** Shows Play: an election and a change, then the leader crashes, another commits a request, and the old one catches up. */
+/** Shows Play: the leader commits a change, then it crashes, another commits a request, and the old one catches up. */
 async function animatePlay(path) {
   const context = await newContext({ viewport: { width: 1100, height: 700 }, colorScheme: "light" });
   const page = await context.newPage();
   await page.addInitScript(holdFrames);
   await page.goto(site.url);
   await page.locator("[data-node]").first().waitFor({ timeout: 60_000 });
-  const power = (name) => page.getByRole("button", { name, exact: true }).dispatchEvent("click");
+  // The card of experiments may offer the same button as the stage.
+  const press = (name) => page.getByRole("button", { name, exact: true }).first().dispatchEvent("click");
+  const leader = async () => (await nodes(page)).find(({ role }) => role === "leader");
+  const untilCommitted = (index) => recordUntil(page, `entry ${index} is committed`, () => allRunningHaveCommitted(page, index));
   await record(page, 0.4);
-  await power("Play");
-  // A crash at this time leads to an election with a single candidate.
-  const pictures = await record(page, 18);
-  const { name } = (await nodes(page)).find(({ role }) => role === "leader");
-  await power(`Crash ${name}`);
-  pictures.push(...(await record(page, 2)));
-  await power("Send");
-  pictures.push(...(await record(page, 14)));
-  await power(`Restart ${name}`);
-  pictures.push(...(await record(page, 7)));
+  await press("Play");
+  // Some readers see only the first frame, so the animation begins when there are a leader and a committed change.
+  await untilCommitted(FIRST_CHANGE);
+  const pictures = await record(page, 1);
+  pictures.push(...(await untilCommitted(FIRST_CHANGE + 1)));
+
+  const { name } = await leader();
+  await press(`Crash ${name}`);
+  pictures.push(...(await recordUntil(page, `${name} is down`, async () => !(await leader()))));
+  pictures.push(...(await recordUntil(page, "another server leads", leader)));
+  const { lastIndex: noop } = await leader();
+  pictures.push(...(await untilCommitted(noop)));
+
+  await press("Send");
+  pictures.push(...(await untilCommitted(noop + 1)));
+
+  await press(`Restart ${name}`);
+  pictures.push(...(await recordUntil(page, `${name} has caught up`, async () => (await node(page, name)).commit > noop)));
+  pictures.push(...(await record(page, 3)));
   await writeFile(path, gifOf(pictures));
   console.log(path);
   await context.close();
+}
+
+async function allRunningHaveCommitted(page, index) {
+  const running = (await nodes(page)).filter(({ role }) => role !== "down");
+  return running.every(({ commit }) => commit >= index);
 }
 
 /** Shows a leader that repairs two logs: one is far behind, and the other has an entry that must go. */
@@ -281,7 +302,10 @@ function showLesson(page) {
   return openLink(page, "#lesson=3.4", ".lesson-steps");
 }
 
-/** Builds Figure 8 (c) by hand, with the clicks that docs/course.md lists. */
+/**
+ * Builds Figure 8 (c) by hand, with the clicks that docs/course.md lists. After one more, the leader knows of all three
+ * copies, so the caption gives the real reason why it does not commit.
+ */
 async function showFigure8(page) {
   const button = (name) => page.getByRole("button", { name, exact: true });
   const elect = (name) => [page.locator(`[data-node][aria-label^="${name},"]`), button("Make it the leader")];
@@ -294,6 +318,7 @@ async function showFigure8(page) {
     button("Restart S1"),
     ...elect("S1"),
     button("Copy to S3 up to entry 2"),
+    button("Let it ask S2, with entry 3"),
   ];
   await openLink(page, "#view=play", "[data-node]");
   await button("Teach by hand").click();
@@ -301,7 +326,7 @@ async function showFigure8(page) {
     await target.click();
     await paused(page);
   }
-  await page.getByText("S5 could still replace it").first().waitFor();
+  await page.getByText("but does not commit it").first().waitFor();
 }
 
 /** Shows the finding of a message log, at the request for the wrong vote. The label of the vote itself touches the voter's ring. */

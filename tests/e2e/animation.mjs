@@ -9,28 +9,44 @@ const FRAME_MS = 100;
 const FRAMES_PER_PICTURE = 2;
 /** How long a picture is shown, in milliseconds. The animation is faster than the page. */
 const PICTURE_MS = 120;
+/** A scene that needs more pictures than a minute of the page has is stuck. */
+const SCENE_PICTURES_MAX = 300;
 /** The number of colours. The next index stands for a pixel that has not changed. */
 const COLOURS = 63;
 
-/** An init script, after which the page gets a frame only by `window.nextFrame(ms)`. */
+/** An init script, after which the page gets a frame, and its clock advances, only by `window.nextFrame(ms)`. */
 export function holdFrames() {
   const waiting = [];
   let now = 0;
   window.requestAnimationFrame = (callback) => waiting.push(callback);
+  // Play waits by this clock until its caption can be read.
+  performance.now = () => now;
   window.nextFrame = (ms) => {
     now += ms;
     for (const callback of waiting.splice(0)) callback(now);
   };
 }
 
+/** Plays a page that has `holdFrames` until `isReached()` resolves to true, and returns its pictures. */
+export async function recordUntil(page, what, isReached) {
+  const pictures = [];
+  while (!(await isReached())) {
+    if (pictures.length === SCENE_PICTURES_MAX) throw new Error(`the page has not shown that ${what}`);
+    pictures.push(await nextPicture(page));
+  }
+  return pictures;
+}
+
 /** Plays a page that has `holdFrames` for this many of its seconds, and returns its pictures. */
 export async function record(page, seconds) {
   const pictures = [];
-  for (let ms = 0; ms < seconds * 1_000; ms += FRAME_MS * FRAMES_PER_PICTURE) {
-    for (let frame = 0; frame < FRAMES_PER_PICTURE; frame++) await page.evaluate((ms) => window.nextFrame(ms), FRAME_MS);
-    pictures.push(await page.screenshot());
-  }
+  for (let ms = 0; ms < seconds * 1_000; ms += FRAME_MS * FRAMES_PER_PICTURE) pictures.push(await nextPicture(page));
   return pictures;
+}
+
+async function nextPicture(page) {
+  for (let frame = 0; frame < FRAMES_PER_PICTURE; frame++) await page.evaluate((ms) => window.nextFrame(ms), FRAME_MS);
+  return page.screenshot();
 }
 
 /** Returns the GIF of these PNG pictures. Each of its frames has only the pixels that differ from the one before. */
