@@ -44,12 +44,12 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
         if !is_main_button(&event) || !event.is_primary() {
             return;
         }
+        // Without the capture, a drag would end at the edge of the strip.
+        let _ = handler_of(&event).set_pointer_capture(event.pointer_id());
         if may_scroll_host(&event) {
             undecided_x.set_value(Some(position_in_handler(&event).x));
             return;
         }
-        // Without the capture, a drag would end at the edge of the strip.
-        let _ = handler_of(&event).set_pointer_capture(event.pointer_id());
         is_dragged.set(true);
         state.seek(state.moment_at(&event));
     };
@@ -59,7 +59,6 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
         let is_pressed = event.buttons() != 0;
         if is_pressed && undecided_x.get_value().is_some_and(has_moved) {
             undecided_x.set_value(None);
-            let _ = handler_of(&event).set_pointer_capture(event.pointer_id());
             is_dragged.set(true);
         }
         if is_dragged.get() {
