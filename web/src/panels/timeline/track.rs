@@ -40,14 +40,16 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
     let undecided_x = StoredValue::new(None);
     let press = move |event: PointerEvent| {
         undecided_x.set_value(None);
-        // A second finger begins a pinch.
-        if !is_main_button(&event) || !event.is_primary() {
+        if !is_main_button(&event) {
             return;
         }
         // Without the capture, a drag would end at the edge of the strip.
         let _ = handler_of(&event).set_pointer_capture(event.pointer_id());
         if may_scroll_host(&event) {
-            undecided_x.set_value(Some(position_in_handler(&event).x));
+            // A second finger begins a pinch.
+            if event.is_primary() {
+                undecided_x.set_value(Some(position_in_handler(&event).x));
+            }
             return;
         }
         is_dragged.set(true);
@@ -55,8 +57,8 @@ pub(super) fn Track(state: TimelineState) -> impl IntoView {
     };
     let drag = move |event: PointerEvent| {
         let has_moved = |x: f64| (position_in_handler(&event).x - x).abs() > DRAG_PX;
-        // A pen also moves while it hovers.
-        let is_pressed = event.buttons() != 0;
+        // A pointer that went down elsewhere, or hovers, moves over the strip too.
+        let is_pressed = handler_of(&event).has_pointer_capture(event.pointer_id());
         if is_pressed && undecided_x.get_value().is_some_and(has_moved) {
             undecided_x.set_value(None);
             is_dragged.set(true);
