@@ -109,7 +109,7 @@ pageTest("The page reports a failure in the first steps of its start script", SA
 
 pageTest("Scripts of a host or an extension may fail while the page starts", { open: false, allow: [/on purpose|absent|404/] }, async ({ page, url }) => {
   const foreign = `<script src="./absent.js"></script><script type="module">import "./absent-module.js";</script>
-    <script>Promise.reject(new Error("rejected on purpose")); throw new Error("thrown on purpose");</script>`;
+    <script>Promise.reject(new Error("rejected on purpose")); throw new WebAssembly.RuntimeError("thrown on purpose");</script>`;
   await page.route(url, async (route) => {
     const response = await route.fetch();
     const withoutPolicy = (await response.text()).replace(/<meta http-equiv="Content-Security-Policy"[^>]*>/, "");
@@ -128,13 +128,15 @@ pageTest("Scripts of a host or an extension may fail while the page starts", { o
 });
 
 pageTest("The page says that it could not start if its module is cut short", { open: false, allow: [/^exception: /] }, async ({ page, url }) => {
-  await page.route(/\/mini-raft-web[^/]*\.js$/, (route) => route.fulfill({ contentType: "text/javascript", body: "export default function (" }));
-  await page.goto(url);
-  await page.getByText("The page could not start.").waitFor();
+  for (const body of ["", "export default function ("]) {
+    await page.route(/\/mini-raft-web[^/]*\.js$/, (route) => route.fulfill({ contentType: "text/javascript", body }));
+    await page.goto("about:blank");
+    await page.goto(url);
+    await page.getByText("The page could not start.").waitFor();
+  }
 });
 
-// The copy cannot import its module, and that exception has no text.
-const COPIED = { fragment: "#s=default&t=1000000", allow: [/^exception: $/] };
+const COPIED = { fragment: "#s=default&t=1000000" };
 
 pageTest("The embed code tells pandoc to leave the frame alone, and a copy that pandoc has made says what to do", COPIED, async ({ page, url }) => {
   await page.getByRole("button", { name: "Share and save" }).click();

@@ -84,7 +84,7 @@
 
   /**
    * Begins the download. `start` takes wasm-bindgen's function, which compiles the program while it arrives, and the
-   * program of a saved file. `fail` takes the error of a file that cannot be unpacked. `running` resolves with a copy of
+   * program of a saved file. `fail` takes the error of the script that calls `start`. `running` resolves with a copy of
    * the response for web/offline/register.js when the program runs, and with nothing if it cannot start.
    */
   function prepare() {
@@ -95,7 +95,8 @@
     giveUp = function (error) {
       onSettled();
       // The host may have sent a wrong file, which the browser's own cache would keep for the next visit.
-      var suspect = error instanceof WebAssembly.CompileError ? file.program : moduleUrl();
+      var module = document.querySelector("link[rel=modulepreload]");
+      var suspect = error instanceof WebAssembly.CompileError ? file.program : module && module.href;
       if (file.program && suspect) fetch(suspect, { cache: "reload" }).then(discard).catch(function () {});
     };
     if (file.program) download = beginDownload("default");
@@ -478,24 +479,15 @@
   }
 
   function showIfCrash(error) {
-    if (problem || !(error instanceof WebAssembly.RuntimeError)) return;
+    // The program takes its first steps just before `started` is set.
+    var hasRun = started || /^panicked/.test(complaint);
+    if (problem || !hasRun || !(error instanceof WebAssembly.RuntimeError)) return;
     problem = [
       phrase("The page has stopped."),
       phrase("This is a bug, and not your fault. Reload the page to continue. If you report it, add this: {reason}"),
       complaint,
     ];
     showProblem();
-  }
-
-  /** Returns the address of wasm-bindgen's module. A saved file has none. */
-  function moduleUrl() {
-    var link = document.querySelector("link[rel=modulepreload]");
-    return link && link.href;
-  }
-
-  /** A host or an extension may have scripts of its own in the page. If they fail, the page still starts. */
-  function isOfModule(event) {
-    return event.target.id === "launcher" || event.filename === moduleUrl();
   }
 
   function listenForFailures() {
@@ -507,15 +499,10 @@
       write.apply(console, arguments);
     };
 
-    // If a script does not load, the event does not bubble. Only a listener that captures gets it.
-    addEventListener(
-      "error",
-      function (event) {
-        if (isOfModule(event)) showFailedStart(event.error);
-        showIfCrash(event.error);
-      },
-      true
-    );
+    // A host or an extension may have scripts of its own in the page, so no other error counts here.
+    addEventListener("error", function (event) {
+      showIfCrash(event.error);
+    });
     addEventListener("unhandledrejection", function (event) {
       showIfCrash(event.reason);
     });

@@ -43,7 +43,8 @@ pub(crate) fn add_program(root: &Path, folder: &Path, repository: Option<&str>) 
          data-repository=\"{repository}\">{start}</script>\n    \
          <script id=\"parts\" type=\"application/json\">{parts}</script>\n    \
          <link rel=\"modulepreload\" href=\"./{script}\" crossorigin />\n    \
-         <script id=\"launcher\" type=\"module\">import init from \"./{script}\"; window.program?.start(init);</script>"
+         <script type=\"module\">if (window.program) import(\"./{script}\")\
+         .then((module) => window.program.start(module.default)).catch(window.program.fail);</script>"
     );
     insert_at(&mut html, SCRIPTS_MARKER, &scripts)?;
     let animation = read(&root.join("web/assets/loading-animation.svg"))?;

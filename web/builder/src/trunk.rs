@@ -103,7 +103,7 @@ mod tests {
                 format!(r#"data-program="./{wasm}""#),
                 format!(r#""role":"program","url":"./{wasm}""#),
                 format!(r#"rel="modulepreload" href="./{script}""#),
-                format!(r#"import init from "./{script}""#),
+                format!(r#"import("./{script}")"#),
                 format!(r#""role":"bindings","url":"./{script}""#),
             ] {
                 assert!(html.contains(&expected), "{expected} in {html}");
