@@ -11,21 +11,24 @@
 //!
 //! The round trip itself may grow, for example on a new route. The chunks then shrink, but get no faster. So each of the
 //! smallest chunks measures the idle link again: if even that one is slow, its size is not the cause.
+//!
+//! That holds only if no large chunk for another follower is ahead of it in the leader's queue. Otherwise two transfers
+//! would take each other's chunks for the idle link, and outgrow each other in turn. So when one transfer measures, all
+//! start again with small chunks, and the next answers correct the measurement.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{EntryId, InstallSnapshot, Term};
+use mini_raft_protocol::{EntryId, InstallSnapshot, NodeId, Term};
 
 /// The size of the first chunk, and the least size to which a chunk is shortened.
 const BYTES_MIN: usize = 2 << 10;
 
-/// Chooses the size of the chunks for one follower.
+/// Chooses the size of the chunks for all followers.
 #[derive(Debug, Default)]
-pub(super) struct ChunkSize {
-    last: Option<SentChunk>,
-    /// The fastest answer since the last of the smallest chunks; `None` before the first answer.
-    idle_round_trip: Option<Micros>,
+pub(super) struct ChunkSizes {
+    last: BTreeMap<NodeId, SentChunk>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -35,12 +38,16 @@ struct SentChunk {
     offset: u64,
     bytes: usize,
     sent_at: Micros,
+    /// The fastest answer since the last of the smallest chunks; `None` if this is one of them.
+    idle_round_trip: Option<Micros>,
+    next_bytes_max: usize,
 }
 
-impl ChunkSize {
+impl ChunkSizes {
     /// Cuts off the part of a chunk that would occupy the link for too long.
     pub(super) fn shorten(
         &mut self,
+        follower: NodeId,
         chunk: &mut InstallSnapshot,
         now: Micros,
         term: Term,
@@ -48,44 +55,62 @@ impl ChunkSize {
     ) {
         let transfer = (term, chunk.last_included);
         let offset = chunk.offset;
-        let sent = match self.last.filter(|last| last.transfer == transfer) {
+        let smallest = SentChunk {
+            transfer,
+            offset,
+            bytes: BYTES_MIN,
+            sent_at: now,
+            idle_round_trip: None,
+            next_bytes_max: grown(BYTES_MIN),
+        };
+        let sent = match self.last.get(&follower).copied().filter(|last| last.transfer == transfer) {
             // The core repeats the chunk, and the original may still be on its way.
             Some(last) if offset == last.offset => last,
             // The core sends the next chunk as soon as it has the answer to the last one.
             Some(last) if offset > last.offset => {
-                if last.bytes <= BYTES_MIN {
-                    self.idle_round_trip = None;
+                let round_trip = now - last.sent_at;
+                let idle = self.idle_round_trip_after(last, round_trip);
+                let fitting = fitting_size(last.bytes, round_trip - idle, election_timeout);
+                let bytes = fitting.min(last.next_bytes_max).min(chunk.data.len());
+                if bytes > BYTES_MIN {
+                    SentChunk { bytes, idle_round_trip: Some(idle), next_bytes_max: grown(bytes), ..smallest }
+                } else {
+                    smallest
                 }
-                let occupied = self.beyond_idle_round_trip(now - last.sent_at);
-                let bytes = next_size(last.bytes, occupied, election_timeout).min(chunk.data.len());
-                SentChunk { transfer, offset, bytes, sent_at: now }
             }
-            _ => SentChunk { transfer, offset, bytes: BYTES_MIN, sent_at: now },
+            _ => smallest,
         };
-        self.last = Some(sent);
+        self.last.insert(follower, sent);
         if chunk.data.len() > sent.bytes {
             chunk.data = Arc::from(&chunk.data[..sent.bytes]);
             chunk.done = false;
         }
     }
 
-    /// Notes a round trip, and returns how much longer it was than the shortest one.
-    fn beyond_idle_round_trip(&mut self, round_trip: Micros) -> Micros {
-        let idle = self.idle_round_trip.map_or(round_trip, |idle| idle.min(round_trip));
-        self.idle_round_trip = Some(idle);
-        round_trip - idle
+    /// Returns the round trip of the idle link. If the answered chunk has measured it again, all transfers go back to
+    /// small chunks.
+    fn idle_round_trip_after(&mut self, answered: SentChunk, round_trip: Micros) -> Micros {
+        if let Some(idle) = answered.idle_round_trip {
+            return idle.min(round_trip);
+        }
+        for last in self.last.values_mut() {
+            last.next_bytes_max = grown(BYTES_MIN);
+        }
+        round_trip
     }
 }
 
-/// The size of the next chunk, after one of `bytes` has occupied the link for this time.
-fn next_size(bytes: usize, occupied: Micros, election_timeout: Micros) -> usize {
-    let bytes = bytes as u64;
+/// The largest size that the link allows, after a chunk of `bytes` has occupied it for this time.
+fn fitting_size(bytes: usize, occupied: Micros, election_timeout: Micros) -> usize {
     // The interval between two heartbeats may take another half of the timeout.
     let allowed_us = election_timeout.0 / 3;
-    let fitting = bytes * allowed_us / occupied.0.max(1);
-    // Small steps, because a rate limiter lets a first burst through at full speed.
-    let grown = bytes + bytes / 4;
-    BYTES_MIN.max(fitting.min(grown) as usize)
+    let fitting = bytes as u64 * allowed_us / occupied.0.max(1);
+    usize::try_from(fitting).unwrap_or(usize::MAX)
+}
+
+/// Chunks grow in small steps, because a rate limiter lets a first burst through at full speed.
+fn grown(bytes: usize) -> usize {
+    bytes + bytes / 4
 }
 
 #[cfg(test)]
@@ -95,9 +120,20 @@ mod tests {
     const CORE_BYTES: usize = 256 << 10;
     const TIMEOUT: Micros = Micros::from_millis(600);
 
+    fn chunk_at(offset: u64) -> InstallSnapshot {
+        InstallSnapshot {
+            last_included: EntryId::new(1, 9),
+            configuration: Arc::default(),
+            offset,
+            data: vec![0; CORE_BYTES].into(),
+            done: true,
+            round: 1,
+        }
+    }
+
     #[derive(Default)]
     struct Link {
-        size: ChunkSize,
+        sizes: ChunkSizes,
         now_ms: u64,
         offset: u64,
         term: Term,
@@ -107,15 +143,8 @@ mod tests {
     impl Link {
         /// Sends one chunk at this speed, and returns its size.
         fn send(&mut self, bytes_per_ms: u64) -> usize {
-            let mut chunk = InstallSnapshot {
-                last_included: EntryId::new(1, 9),
-                configuration: Arc::default(),
-                offset: self.offset,
-                data: vec![0; CORE_BYTES].into(),
-                done: true,
-                round: 1,
-            };
-            self.size.shorten(&mut chunk, Micros::from_millis(self.now_ms), self.term, TIMEOUT);
+            let mut chunk = chunk_at(self.offset);
+            self.sizes.shorten(NodeId(1), &mut chunk, Micros::from_millis(self.now_ms), self.term, TIMEOUT);
             let bytes = chunk.data.len();
             assert_eq!(chunk.done, bytes == CORE_BYTES, "a shortened chunk is not the last one");
             self.offset += bytes as u64;
@@ -171,6 +200,55 @@ mod tests {
         link.round_trip_ms = 0;
         let occupied_ms = link.largest_of_many(60) / 60;
         assert!(occupied_ms < 300, "{occupied_ms} ms leave less than half a timeout for a heartbeat");
+    }
+
+    /// Sends snapshots through one packet queue of 1 Mbit/s for a minute, beginning at these times. Returns the longest
+    /// wait in the queue, and the number of bytes that each follower has got.
+    fn share_a_queue(starts_ms: &[u64]) -> (u64, Vec<u64>) {
+        const BYTES_PER_MS: u64 = 125;
+        const ROUND_TRIP_MS: u64 = 5;
+        let mut sizes = ChunkSizes::default();
+        let mut due_ms = starts_ms.to_vec();
+        let mut offsets = vec![0; starts_ms.len()];
+        let mut free_at_ms = 0;
+        let mut longest_ms = 0;
+        while free_at_ms < 60_000 {
+            let follower = (0..due_ms.len()).min_by_key(|follower| due_ms[*follower]).expect("a follower");
+            let now_ms = due_ms[follower];
+            let mut chunk = chunk_at(offsets[follower]);
+            sizes.shorten(NodeId(follower as u32), &mut chunk, Micros::from_millis(now_ms), Term(1), TIMEOUT);
+            let bytes = chunk.data.len() as u64;
+            offsets[follower] += bytes;
+            free_at_ms = free_at_ms.max(now_ms) + bytes / BYTES_PER_MS;
+            longest_ms = longest_ms.max(free_at_ms - now_ms);
+            due_ms[follower] = free_at_ms + ROUND_TRIP_MS;
+        }
+        (longest_ms, offsets)
+    }
+
+    #[test]
+    fn transfers_that_share_a_queue_keep_it_short_and_all_advance() {
+        for starts_ms in [&[0, 30][..], &[0, 9000], &[0, 9000, 18_000]] {
+            let (longest_ms, bytes) = share_a_queue(starts_ms);
+            assert!(longest_ms < 300, "{starts_ms:?}: {longest_ms} ms leave too little for a heartbeat");
+            assert!(bytes.iter().all(|bytes| *bytes > 1_000_000), "{starts_ms:?}: {bytes:?}");
+        }
+    }
+
+    #[test]
+    fn a_follower_that_does_not_answer_slows_down_no_other() {
+        let mut link = Link::default();
+        link.largest_of_many(10_000);
+        for _ in 0..3 {
+            link.sizes.shorten(
+                NodeId(2),
+                &mut chunk_at(0),
+                Micros::from_millis(link.now_ms),
+                link.term,
+                TIMEOUT,
+            );
+            assert_eq!(link.send(10_000), CORE_BYTES);
+        }
     }
 
     #[test]

@@ -53,12 +53,13 @@ use tokio::time::{Instant, sleep};
 use self::apply::Committed;
 use self::backlog::FirstLeader;
 use self::batching::{PendingBatch, WaitingRead};
+use self::chunk_size::ChunkSizes;
 use self::entry_times::{EntryTimes, LogIndexes};
 use self::leadership::Leadership;
 use self::leases::LeaseGuard;
 use self::log_on_disk::LogOnDisk;
 use self::quota::Quota;
-use self::sending::Pace;
+use self::round_window::RoundWindow;
 use self::snapshot_due::SnapshotDue;
 pub(super) use self::start::ActorParts;
 use self::transfers::Transfers;
@@ -92,7 +93,8 @@ pub(super) struct Actor {
     /// The time without progress after which this node reports that it is stalled.
     stall_timeout: Duration,
     peers: PeerQueues,
-    paces: BTreeMap<NodeId, Pace>,
+    round_windows: BTreeMap<NodeId, RoundWindow>,
+    chunk_sizes: ChunkSizes,
     peer_acks: PeerAcks,
     identity: ClusterIdentity,
     /// Why this node takes no part in its cluster; `None` while it does.

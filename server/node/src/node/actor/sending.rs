@@ -6,15 +6,6 @@
 use mini_raft_protocol::{Body, Index, Input, Message, RoleName};
 
 use super::Actor;
-use super::chunk_size::ChunkSize;
-use super::round_window::RoundWindow;
-
-/// What a leader knows of the link to one follower.
-#[derive(Debug, Default)]
-pub(super) struct Pace {
-    rounds: RoundWindow,
-    chunks: ChunkSize,
-}
 
 impl Actor {
     /// Sends these messages, except for the rounds that must wait.
@@ -23,8 +14,8 @@ impl Actor {
             messages.clear();
         }
         for message in messages.drain(..) {
-            let pace = self.paces.entry(message.to).or_default();
-            if let Some(message) = pace.rounds.admit(message) {
+            let window = self.round_windows.entry(message.to).or_default();
+            if let Some(message) = window.admit(message) {
                 self.send(message);
             }
         }
@@ -49,8 +40,8 @@ impl Actor {
     pub(super) fn send_waiting_round(&mut self, reply: &Message) {
         let is_for_leader = self.node.role() == RoleName::Leader && reply.term == self.node.current_term();
         if is_for_leader
-            && let Some(pace) = self.paces.get_mut(&reply.from)
-            && let Some(round) = pace.rounds.release(reply)
+            && let Some(window) = self.round_windows.get_mut(&reply.from)
+            && let Some(round) = window.release(reply)
         {
             self.send(round);
         }
@@ -62,8 +53,7 @@ impl Actor {
             Body::InstallSnapshot(chunk) => {
                 let now = self.now();
                 let election_timeout = self.node.config().election_timeout_min;
-                let pace = self.paces.entry(message.to).or_default();
-                pace.chunks.shorten(chunk, now, message.term, election_timeout);
+                self.chunk_sizes.shorten(message.to, chunk, now, message.term, election_timeout);
             }
             _ => {}
         }

@@ -8,6 +8,7 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Config, Node, Output, Paper};
 use tokio::time::Instant;
 
+use super::chunk_size::ChunkSizes;
 use super::{
     Actor, Committed, EntryTimes, Leadership, LeaseGuard, LogOnDisk, PendingBatch, Quota, SnapshotDue,
     UnansweredRequests,
@@ -71,7 +72,8 @@ impl Actor {
             contradiction: recovered.contradiction,
             entry_times: EntryTimes::default(),
             stall_timeout: settings.stall_timeout(),
-            paces: BTreeMap::new(),
+            round_windows: BTreeMap::new(),
+            chunk_sizes: ChunkSizes::default(),
             first_leader: None,
             lease_guard: LeaseGuard::default(),
             asked_at: Micros::ZERO,
