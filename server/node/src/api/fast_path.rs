@@ -15,7 +15,7 @@ use hyper::body::Incoming;
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 
-use super::{App, client_auth, cross_site, forward, kv, problem};
+use super::{App, client_auth, cluster, cross_site, forward, kv, problem};
 use crate::client::NODE_URL;
 
 /// Serves all requests. Clones are cheap.
@@ -33,7 +33,10 @@ impl Front {
 
     /// Answers any request, and adds the headers that all answers have.
     pub(super) async fn serve(self, request: hyper::Request<Incoming>) -> Result<Response, Infallible> {
-        let request = request.map(Body::new);
+        let mut request = request.map(Body::new);
+        if let Some(uri) = cluster::own_uri(request.uri(), self.app.id()) {
+            *request.uri_mut() = uri;
+        }
         let tls_url = self.app.tls_url.clone();
         let mut answer = if let Some(problem) = cross_site::without_host(&request) {
             client_auth::add_public_details(&self.app, problem.into_response())
