@@ -235,7 +235,6 @@ impl ClusterClient {
             return None;
         }
         let asked = attempts.round.as_mut()?;
-        let probe = &ApiRequest::get("/version".to_owned());
         let deadline = Instant::now() + within;
         loop {
             let within = deadline.saturating_duration_since(Instant::now());
@@ -246,12 +245,12 @@ impl ClusterClient {
             let mut probes = FuturesUnordered::new();
             for (at, node) in self.nodes.iter().enumerate() {
                 if !asked.contains(node) {
-                    probes.push(async move { (at, self.http.exchange(node, probe, within).await) });
+                    probes.push(async move { (at, self.probe(node, within).await) });
                 }
             }
             while let Some((at, answer)) = probes.next().await {
                 match answer {
-                    Ok(_) => return Some(at),
+                    Ok(()) => return Some(at),
                     Err(silence) => attempts.node_errors.silent(&self.nodes[at], silence.why().to_owned()),
                 }
             }
@@ -261,6 +260,14 @@ impl ClusterClient {
             // None of the remaining nodes responds, so a new round begins with all of them.
             asked.clear();
         }
+    }
+
+    /// Checks that this node responds.
+    async fn probe(&self, node: &NodeUrl, within: Duration) -> Result<(), NoResponse> {
+        // `/version` costs a busy node the least, but a relay would answer it in the node's place.
+        let path = if node.is_behind_proxy() { "/v1/status" } else { "/version" };
+        self.http.exchange(node, &ApiRequest::get(path.to_owned()), within).await?;
+        Ok(())
     }
 
     /// If the client knows only this node, asks it for the others. A node that was removed names no leader, but still knows
@@ -307,9 +314,8 @@ impl ClusterClient {
     ) -> Result<Reply, NoResponse> {
         let began = Instant::now();
         if request.repeat == Repeat::IfNotApplied {
-            let probe = ApiRequest::get("/version".to_owned());
-            match self.http.exchange(node, &probe, within.min(PROBE_TIMEOUT)).await {
-                Ok(_) => {}
+            match self.probe(node, within.min(PROBE_TIMEOUT)).await {
+                Ok(()) => {}
                 // Only the probe may have arrived, not the request.
                 Err(NoResponse::MaybeSent(why)) => return Err(NoResponse::NotSent(why)),
                 Err(other) => return Err(other),
