@@ -52,7 +52,8 @@ pub(crate) struct Args {
     output: String,
 
     /// How to print the summary at the end. Text goes to standard error. JSON goes to standard output, or to standard
-    /// error if the record is on standard output.
+    /// error if the record is on standard output. In JSON, `silent` has the nodes that sent no events, and `lost` those
+    /// with which the command has lost contact.
     #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
     format: OutputFormat,
 }
@@ -61,14 +62,14 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let mut output =
         OutputFile::open_or_stdout(&args.output, Content::Recording, &args.target.input_files())?;
     let gathering = runtime::block_on(record(args))?;
-    let silent: Vec<(String, String)> =
-        gathering.silent().map(|(node, why)| (node.id.to_string(), why.to_owned())).collect();
+    let silent = reasons_by_node(gathering.silent());
+    let lost = reasons_by_node(gathering.lost());
     if args.format == OutputFormat::Text {
         for (node, why) in &silent {
             pipe::to_stderr(&format!("note: {} sent no events: {}\n", harmless(node), harmless(why)))?;
         }
-        for (node, why) in gathering.lost() {
-            pipe::to_stderr(&format!("note: lost contact with {}: {}\n", harmless(&node.id), harmless(why)))?;
+        for (node, why) in &lost {
+            pipe::to_stderr(&format!("note: lost contact with {}: {}\n", harmless(node), harmless(why)))?;
         }
     }
     if silent.len() == gathering.nodes() {
@@ -85,14 +86,20 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
             if silent.is_empty() { String::new() } else { format!(", {} silent", silent.len()) },
         ))?,
         OutputFormat::Json => {
-            let silent: BTreeMap<String, String> = silent.into_iter().collect();
-            let report = json!({ "lines": summary.events, "nodes": summary.nodes, "silent": silent });
+            let report =
+                json!({ "lines": summary.events, "nodes": summary.nodes, "silent": silent, "lost": lost });
             let print = if args.output == "-" { pipe::to_stderr } else { pipe::to_stdout };
             print(&json_line(&report))?;
         }
     }
     let is_cut_short = args.span.is_some() && interrupt::has_seen_ctrl_c();
     Ok(if is_cut_short { ExitCode::from(INTERRUPTED) } else { ExitCode::SUCCESS })
+}
+
+fn reasons_by_node<'a>(
+    reasons: impl Iterator<Item = (&'a ReportedPeer, &'a str)>,
+) -> BTreeMap<String, String> {
+    reasons.map(|(node, why)| (node.id.clone(), why.to_owned())).collect()
 }
 
 /// Gathers the events of all nodes, until the time is over or the command is interrupted.

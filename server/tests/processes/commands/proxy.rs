@@ -14,6 +14,8 @@ use hyper::service::service_fn;
 use hyper::{Request, Response};
 use hyper_util::client::legacy::{self, Client, connect::HttpConnector};
 use hyper_util::rt::{TokioExecutor, TokioIo};
+use mini_raft_node::client::Http;
+use mini_raft_node::client::feed::{FeedItem, FeedSubscription};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair};
 use rustix::process::Signal;
 use rustls::ServerConfig;
@@ -208,6 +210,46 @@ fn a_closed_tunnel_is_the_death_of_no_node() {
     });
     assert_eq!(nodes_with(&lines, "ev", "crash"), [].into());
     assert_eq!(notes.matches("lost contact with").count(), 3, "{notes}");
+}
+
+#[test]
+fn the_summary_in_json_names_the_nodes_behind_a_closed_tunnel() {
+    let test = TestCluster::start(3, &[STEADY]);
+    let tunnel = Tunnel::to(&test, "node-0");
+    let args = ["record", "--url", &tunnel.url, "--output", "run.jsonl", "--format", "json"];
+    let mut recorder = test.command(&args).launch();
+    recorder.stderr.until_printed("recording 3 nodes\n");
+    drop(tunnel);
+    // The recorder does not say when it has noticed a change.
+    let_pass(Duration::from_secs(2));
+    recorder.signal(Signal::INT);
+    let summary: Value = serde_json::from_str(&stdout(&recorder.output())).expect("JSON");
+    let lost: Vec<String> = summary["lost"].as_object().expect("an object").keys().cloned().collect();
+    assert_eq!(lost, test.ids(), "{summary}");
+}
+
+#[test]
+fn a_feed_through_the_own_port_of_a_node_is_complete_when_the_node_stops() {
+    let test = TestCluster::start(3, &[STEADY]);
+    let leader = test.leader().id;
+    let tunnel = Tunnel::to(&test, &leader);
+    let relayed = format!("{}/v1/cluster/{leader}", tunnel.url).parse().expect("a URL");
+    let http = Http::new();
+    let mut feed = FeedSubscription::open(&http, &relayed, None).block_on().expect("a feed");
+    test.signal(&leader, Signal::TERM);
+    // The node sends this item after its last line.
+    while feed.next().block_on().expect("the feed does not break off") != FeedItem::End {}
+}
+
+#[test]
+fn a_transfer_through_a_relay_avoids_a_paused_node() {
+    let test = TestCluster::start(3, &[STEADY]);
+    test.make_leader("node-1");
+    let tunnel = Tunnel::to(&test, "node-2");
+    let urls: Vec<String> = test.ids().iter().map(|id| format!("{}/v1/cluster/{id}", tunnel.url)).collect();
+    test.pause("node-0");
+    let said = test.done(&["transfer", "node-2", "--timeout", "60s", "--url", &urls.join(",")]);
+    assert!(said.contains("node-2 leads"), "{said}");
 }
 
 #[test]
