@@ -103,7 +103,7 @@ def test_a_follower_behind_nginx_asks_the_leader_and_redirects_nobody(cluster, n
     ("settings", "outcome"),
     [
         ("proxy_http_version 1.0;", "unknown"),
-        # This looks like a mapped port. The manual names it, and the line that cures it.
+        # The default since nginx 1.29.7 looks like a mapped port. The manual names it, and the line that cures it.
         ("proxy_http_version 1.1;", "not_applied"),
         ("proxy_http_version 1.1; proxy_set_header X-Forwarded-For $remote_addr;", "unknown"),
     ],

@@ -2,6 +2,8 @@
 
 import re
 import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -109,6 +111,17 @@ def test_no_request_fails_behind_nginx_while_a_node_is_suspended(proxy, session)
     cluster, url = proxy
     with cluster.suspended(cluster.follower()):
         write_and_read(session, url, turns=3)
+
+
+def test_nginx_waits_longer_for_the_snapshot_of_a_named_node(proxy, session):
+    cluster, url = proxy
+    follower = cluster.follower()
+    name = next(name for name, address in cluster.addresses().items() if follower.endswith(address))
+    with ThreadPoolExecutor() as pool, cluster.suspended(follower):
+        answer = pool.submit(session.post, f"{url}/v1/cluster/{name}/snapshot", timeout=running.PATIENCE_S)
+        # Here, nginx gives up other requests after 2 seconds.
+        time.sleep(3)
+    assert answer.result().ok, answer.result().text
 
 
 def test_no_denied_write_is_stored_behind_nginx_when_leaders_die(proxy, tmp_path):

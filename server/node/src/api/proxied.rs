@@ -42,7 +42,9 @@ impl ProxyDetector {
     /// with `Host $http_host`.
     ///
     /// Another port alone proves nothing: a container's mapped port or a tunnel has one too, and never repeats a
-    /// request. But their clients speak HTTP/1.1, while nginx has long used HTTP/1.0 by default.
+    /// request. Their clients speak HTTP/1.1, so HTTP/1.0 shows a proxy, such as nginx before 1.29.7. Later versions
+    /// speak HTTP/1.1 by default. With `Host $http_host`, no header tells them from a mapped port, so the manual asks
+    /// for `X-Forwarded-For`.
     fn has_host_of_proxy(&self, version: Version, headers: &HeaderMap) -> bool {
         let Some(host) = headers.get(header::HOST) else { return false };
         match host.to_str().ok().and_then(port_in) {
