@@ -8,7 +8,7 @@ use anyhow::{Context, ensure};
 use mini_raft_cli::duration;
 use mini_raft_cli::shell::shell_word;
 use mini_raft_harness::cluster::{
-    ClusterShape, LocalCluster, Started, TOKEN_FLAG, ca_file, token_flag, validate_flags,
+    ClusterShape, LocalCluster, Started, Stopped, TOKEN_FLAG, ca_file, token_flag, validate_flags,
 };
 use mini_raft_node::platform::os;
 use mini_raft_node::settings::secret_file;
@@ -113,7 +113,9 @@ pub(crate) struct StopArgs {
 
 pub(crate) fn start(args: &StartArgs) -> anyhow::Result<ExitCode> {
     validate_flags(&args.flags)?;
-    validate_flags(&args.client_token_file.iter().map(|file| token_flag(file)).collect::<Vec<_>>())?;
+    if let Some(file) = &args.client_token_file {
+        validate_flags(&[token_flag(file)])?;
+    }
     or_failed(try_to_start(args))
 }
 
@@ -138,9 +140,8 @@ fn or_failed(result: anyhow::Result<()>) -> anyhow::Result<ExitCode> {
 
 /// Opens or creates the cluster, stores changes of TLS and of the token, starts its nodes, and prints the result.
 fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
-    let names_token = args.flags.iter().any(|flag| flag.starts_with(TOKEN_FLAG));
     ensure!(
-        !(args.no_client_token && names_token),
+        !(args.no_client_token && has_token_flag(&args.flags)),
         "--no-client-token and {TOKEN_FLAG} contradict each other"
     );
     ensure!(
@@ -154,17 +155,7 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
     if let Some(tls) = args.tls {
         cluster.set_tls(tls)?;
     }
-    if args.no_client_token {
-        cluster.ask_for_no_token()?;
-    }
-    let asks_only_for_chaos = args.flags == ["--enable-chaos"];
-    let mut has_new_flags = !args.flags.is_empty() && !asks_only_for_chaos;
-    if let Some(file) = &args.client_token_file
-        && !args.no_client_token
-        && !names_token
-    {
-        has_new_flags |= cluster.ask_for_token(file)?;
-    }
+    let has_new_token = store_token_choice(args, &mut cluster)?;
     let timeout = match args.timeout {
         Some(timeout) => timeout,
         None => cluster.start_timeout()?,
@@ -174,12 +165,13 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
         runtime::block_on(cluster.start(timeout, &mut |progress| bar.set_message(harmless(progress))));
     bar.finish_and_clear();
     let started = started.map_err(|error| with_damage_warning(error, &cluster))?;
-    has_new_flags |= asks_only_for_chaos && started.view.answers().any(|status| !status.chaos);
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => started_as_json(&cluster, &started),
         OutputFormat::Text => started_as_text(&cluster, &started, &args.dir, Style::of_stdout()),
     })?;
-    if has_new_flags && cluster.nodes().iter().any(|node| !started.started.contains(&node.id)) {
+    let has_new_flags = has_new_token || may_be_new(&args.flags, &started);
+    let some_ran_already = cluster.nodes().iter().any(|node| !started.started.contains(&node.id));
+    if has_new_flags && some_ran_already {
         let stop = format!("mini-raft stop{}", dir_argument(&args.dir));
         pipe::to_stderr(&format!(
             "note: nodes that ran already keep their old flags: run `{stop}`, then start the cluster again\n"
@@ -190,6 +182,34 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
         warn_of_nodes(&started, &args.dir)?;
     }
     Ok(())
+}
+
+/// Stores which token the nodes require of clients. Returns whether it has stored a new token file.
+fn store_token_choice(args: &StartArgs, cluster: &mut LocalCluster) -> anyhow::Result<bool> {
+    if args.no_client_token {
+        cluster.ask_for_no_token()?;
+        return Ok(false);
+    }
+    // A token among the flags of the nodes takes precedence, and the cluster has stored it with them.
+    if has_token_flag(&args.flags) {
+        return Ok(false);
+    }
+    match &args.client_token_file {
+        Some(file) => cluster.ask_for_token(file),
+        None => Ok(false),
+    }
+}
+
+fn has_token_flag(flags: &[String]) -> bool {
+    flags.iter().any(|flag| flag.starts_with(TOKEN_FLAG))
+}
+
+/// Whether these flags may be new to a node that runs. A node's status tells that only for `--enable-chaos`.
+fn may_be_new(flags: &[String], started: &Started) -> bool {
+    if flags == ["--enable-chaos"] {
+        return started.view.answers().any(|status| !status.chaos);
+    }
+    !flags.is_empty()
 }
 
 /// Names the nodes that have lost their disks or are cut off, and those that could not start.
@@ -299,15 +319,22 @@ fn try_to_stop(args: &StopArgs) -> anyhow::Result<()> {
             "killed": stopped.killed,
             "not_running": stopped.not_running,
         })),
-        OutputFormat::Text => {
-            let lines = [
-                ("stopped", &stopped.stopped),
-                ("did not end when asked, killed", &stopped.killed),
-                ("did not run", &stopped.not_running),
-            ];
-            let shown = lines.iter().filter(|(_, nodes)| !nodes.is_empty());
-            shown.map(|(what, nodes)| format!("{what}: {}\n", nodes.join(", "))).collect()
-        }
+        OutputFormat::Text => stopped_as_text(&stopped),
     })?;
     Ok(())
+}
+
+fn stopped_as_text(stopped: &Stopped) -> String {
+    let groups = [
+        ("stopped", &stopped.stopped),
+        ("did not end when asked, killed", &stopped.killed),
+        ("did not run", &stopped.not_running),
+    ];
+    let mut text = String::new();
+    for (outcome, nodes) in groups {
+        if !nodes.is_empty() {
+            text.push_str(&format!("{outcome}: {}\n", nodes.join(", ")));
+        }
+    }
+    text
 }

@@ -162,6 +162,22 @@ fn starting_waits_for_a_node_that_is_about_to_end_and_starts_it_again() {
 }
 
 #[test]
+fn start_says_when_running_nodes_keep_their_old_flags() {
+    let test = TestCluster::start(1, &[]);
+    let has_note = |flags: &[&str]| {
+        let output = test.run(&[&["start", "--timeout", "60", "--"], flags].concat());
+        assert_eq!(code(&output), 0, "{output:?}");
+        stderr(&output).contains("keep their old flags")
+    };
+    assert!(!has_note(&[]));
+    assert!(has_note(&["--log-format=json"]));
+    assert!(has_note(&["--enable-chaos"]));
+    test.done(&["stop"]);
+    assert!(!has_note(&["--enable-chaos", "--log-format=json"]), "no node ran");
+    assert!(!has_note(&["--enable-chaos"]), "the node has this flag");
+}
+
+#[test]
 fn a_node_reports_its_cuts_and_start_does_not_call_it_failed() {
     let test = TestCluster::start(3, &["--enable-chaos", STEADY]);
     let leader = test.leader().id;
