@@ -90,7 +90,7 @@ impl SimulatedCluster {
     }
 
     /// Handles a process that has ended, and schedules its next start. An end that no fault and no wrong flag explains
-    /// is a problem of the run.
+    /// is a problem of the run. This looks for the cause in the error's text, because an operator sees nothing else.
     pub(super) fn handle_exit(&mut self, number: usize, end: ProcessEnd<anyhow::Result<ExitCode>>) {
         let node = &mut self.nodes[number];
         let is_waiting =
