@@ -393,9 +393,11 @@ fn why_late(view: &ClusterView, answer: &NodeAnswer) -> Option<String> {
         Ok(NodeStatus { loading: Some(loading), .. }) => Some(format!("it is still {}", loading.in_words())),
         // It runs, and no wait would make it follow.
         Ok(status) if view.is_cut_off(status) => None,
-        Ok(status) if view.is_member(&status.id) && !view.follows(status) => {
-            Some(format!("it does not follow the leader: it is a {} in term {}", status.role, status.term))
-        }
+        Ok(status) if view.is_member(&status.id) && !view.follows(status) => Some(format!(
+            "it does not follow the leader: it is a {} in term {}",
+            status.role.name(),
+            status.term
+        )),
         Ok(_) => None,
     }
 }

@@ -254,7 +254,7 @@ impl App {
         }
         let status = tokio::time::timeout(DIAGNOSIS_TIMEOUT, self.node.status()).await;
         match status.ok().and_then(|status| status.ok()?.loading) {
-            Some(loading) => problem.because(format!("this node is {}", status::describe_progress(loading))),
+            Some(loading) => problem.because(format!("this node is {}", loading.in_words())),
             None => problem,
         }
     }

@@ -9,7 +9,6 @@ use percent_encoding::{CONTROLS, utf8_percent_encode};
 use serde::Serialize;
 
 use super::App;
-use super::status::describe_progress;
 use crate::node::{ChangeError, Missing, NodeFailure, Rejection};
 use crate::settings::size_in_words;
 
@@ -218,7 +217,7 @@ impl Problem {
             NodeFailure::Loading(loading) => Problem::not_applied(
                 StatusCode::SERVICE_UNAVAILABLE,
                 "starting",
-                format!("this node is starting: it is {}", describe_progress(loading)),
+                format!("this node is starting: it is {}", loading.in_words()),
             )
             .retry_after_ms(200),
             NodeFailure::Starting => Problem::not_applied(

@@ -12,12 +12,11 @@ use super::links::Link;
 use super::problem::Problem;
 use super::request::options_of;
 use super::{App, CountersView};
-use crate::client;
-use crate::node::{ActorStatus, InjectedCuts, Loading, LoadingPhase, NodeFailure};
+use crate::node::{ActorStatus, InjectedCuts, NodeFailure};
 use crate::platform::tls::Expiry;
 use crate::settings::{ClientToken, NodeTls};
 
-/// The answer to `GET /v1/status`.
+/// The answer to `GET /v1/status`. Clients read it as a [`NodeStatus`](crate::client::NodeStatus).
 #[derive(Debug, Serialize)]
 struct StatusView {
     #[serde(flatten)]
@@ -119,16 +118,6 @@ fn expired_certificate(app: &App) -> Option<String> {
     if expiry.is_certificate_expired() { expiry.expired() } else { None }
 }
 
-/// Describes what this node does before it is ready, in the words of the command line.
-pub(super) fn describe_progress(loading: Loading) -> String {
-    let Loading { doing, done, total } = loading;
-    let doing = match doing {
-        LoadingPhase::Reading => "reading",
-        LoadingPhase::Applying => "applying",
-    };
-    client::ReportedLoading { doing: doing.to_owned(), done, total }.in_words()
-}
-
 /// `GET /livez`: the process runs and answers requests.
 pub(super) async fn livez() -> &'static str {
     "ok\n"
@@ -159,7 +148,7 @@ fn readiness_summary(app: &App, status: ActorStatus) -> String {
     if status.ready {
         return "ok\n".to_owned();
     }
-    let loading = status.loading.map(describe_progress);
+    let loading = status.loading.map(|loading| loading.in_words());
     match status.contradiction.or(status.conflict).or(expired_certificate(app)).or(loading) {
         Some(reason) => format!("not ready: {reason}\n"),
         None if status.apply_stalled => {
@@ -174,8 +163,7 @@ fn readiness_summary(app: &App, status: ActorStatus) -> String {
 
 /// The text of `/readyz?verbose`: one line for each condition, which says whether it is met.
 fn readiness_checklist(app: &App, status: ActorStatus) -> String {
-    let loading = status.loading.map(describe_progress);
-    let how_far = loading.map_or_else(String::new, |loading| format!(" ({loading})"));
+    let how_far = status.loading.map_or_else(String::new, |loading| format!(" ({})", loading.in_words()));
     let why = status.contradiction.as_ref().map_or_else(String::new, |why| format!(" ({why})"));
     let mut text =
         check_line(status.caught_up, &format!("what was committed before the start is applied{how_far}"));
@@ -205,4 +193,84 @@ fn check_line(is_good: bool, name: &str) -> String {
 /// `GET /version`.
 pub(super) async fn version(State(app): State<App>) -> Json<serde_json::Value> {
     Json(json!({ "name": "mini-raft", "version": env!("CARGO_PKG_VERSION"), "node": app.id() }))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use mini_raft_protocol::{Index, RoleName};
+    use serde_json::Value;
+
+    use super::*;
+    use crate::api::counters::ApiCounters;
+    use crate::client::{LoadingPhase, NodeStatus, ReportedLoading};
+    use crate::node::{Direction, InjectedLinkFault, LinkFaults, PeerProgress};
+
+    const PEER: NodeId = NodeId(1);
+
+    /// An answer without a null or an empty list, which a reader would accept whatever its type is.
+    fn full_answer() -> StatusView {
+        let loading = ReportedLoading { doing: LoadingPhase::Applying, done: 1, total: 4 };
+        let progress =
+            PeerProgress { id: PEER, match_index: Index(4), next_index: Index(5), forgetful: false };
+        let status = ActorStatus {
+            role: RoleName::PreCandidate,
+            leader: Some(PEER),
+            voters: vec![PEER],
+            outgoing: vec![NodeId(2)],
+            learners: vec![NodeId(3)],
+            contradiction: Some("a contradiction".to_owned()),
+            identity: Some("an identity".to_owned()),
+            conflict: Some("a conflict".to_owned()),
+            lease_reads: Some(true),
+            lease_obstacle: Some("an obstacle".to_owned()),
+            quota_warning: Some("a warning".to_owned()),
+            progress: vec![progress],
+            ..ActorStatus::while_loading(NodeId(0), loading)
+        };
+        let counters = ApiCounters::default();
+        counters.wrote(Duration::from_micros(100));
+        let faults = LinkFaults::default();
+        faults.set(&[PEER], InjectedLinkFault::Cut(Direction::Both));
+        StatusView {
+            counters: counters.view(&status, (2, 50)),
+            status,
+            cluster: "demo".to_owned(),
+            branch: "a branch".to_owned(),
+            leader_url: Some("http://127.0.0.1:8001".to_owned()),
+            peers: vec![PeerView { id: PEER, url: "http://127.0.0.1:8001".to_owned() }],
+            joining: true,
+            chaos: true,
+            cuts: faults.cuts(),
+            client_tokens: 2,
+            expired: Some("a certificate".to_owned()),
+            expiring: vec!["an authority".to_owned()],
+            // Only on request, and `NodeStatus` does not read them.
+            links: None,
+            uptime_ms: 900,
+            version: "1.2.3",
+        }
+    }
+
+    fn remove_field(object: &mut Value, name: &str) {
+        object.as_object_mut().expect("an object").remove(name).expect("a field");
+    }
+
+    /// The reader ignores unknown fields and fills in missing ones, so a field that only one side has would go unnoticed.
+    #[test]
+    fn a_client_reads_the_fields_that_a_node_writes() {
+        let mut written = json!(full_answer());
+        let read: NodeStatus = serde_json::from_value(written.clone()).expect("a status");
+
+        // No command needs these.
+        remove_field(&mut written, "durable_index");
+        remove_field(&mut written["progress"][0], "forgetful");
+        // The reader accepts fractions here.
+        for name in ["sync_us_mean", "write_us_p50", "write_us_p99"] {
+            let duration = &mut written["counters"][name];
+            *duration = json!(duration.as_f64().expect("a number"));
+        }
+        assert_eq!(json!(read), written);
+    }
 }

@@ -36,7 +36,8 @@ pub use problem::{ReportedEffect, ReportedProblem};
 pub use request::{ApiRequest, Repeat};
 pub use retry::{CallFailure, REPEAT_SPAN};
 pub use status::{
-    NodeStatus, ReportedCounters, ReportedCuts, ReportedLoading, ReportedPeer, ReportedProgress,
+    LoadingPhase, NodeStatus, ReportedCounters, ReportedCuts, ReportedLoading, ReportedPeer,
+    ReportedProgress, ReportedRole,
 };
 pub use token::{NotAToken, Token};
 pub use url::{NodeUrl, NotAUrl};

@@ -1,4 +1,7 @@
 //! The status of a node: the answer to `GET /v1/status`.
+//!
+//! These types also read the answers of older and newer nodes, so most of their fields are optional. A node writes its
+//! answer from stricter types, in `api/status.rs`. A test there checks that both sides agree.
 
 use std::collections::BTreeSet;
 
@@ -6,19 +9,17 @@ use serde::{Deserialize, Serialize};
 
 use super::url::NodeUrl;
 
-/// A node and its cluster, as the node sees them. Unknown fields, which a newer node may send, are ignored.
+/// A node and its cluster, as the node sees them. Unknown fields, which a newer node may send, are ignored. A field that
+/// an older node may lack is an `Option`, or has a default.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct NodeStatus {
     pub id: String,
     #[serde(default)]
     pub cluster: String,
-    /// `follower`, `pre-candidate`, `candidate` or `leader`.
-    pub role: String,
+    pub role: ReportedRole,
     pub term: u64,
     /// The leader, as far as this node knows.
-    #[serde(default)]
     pub leader: Option<String>,
-    #[serde(default)]
     pub leader_url: Option<NodeUrl>,
     /// The highest entry known to be committed.
     pub commit_index: u64,
@@ -61,22 +62,16 @@ pub struct NodeStatus {
     #[serde(default)]
     pub joining: bool,
     /// Why it takes no part: a leader contradicted entries that it has committed. `None` if none did.
-    #[serde(default)]
     pub contradiction: Option<String>,
     /// The identity of its cluster, which is new at each founding. `None` until it knows one.
-    #[serde(default)]
     pub identity: Option<String>,
     /// The hash of the `--peers` that has last replaced the addresses of its peers, if one has.
-    #[serde(default)]
     pub branch: Option<String>,
     /// Why it serves no client: its flags or other nodes say that it belongs to another cluster. `None` otherwise.
-    #[serde(default)]
     pub conflict: Option<String>,
     /// Whether its own settings allow leases. `None` if it does not say.
-    #[serde(default)]
     pub lease_reads: Option<bool>,
     /// Says which followers keep this leader from using its lease. `None` if none do, and on other nodes.
-    #[serde(default)]
     pub lease_obstacle: Option<String>,
     /// Whether its disk is full. Then it accepts nothing new until there is room.
     #[serde(default)]
@@ -91,26 +86,22 @@ pub struct NodeStatus {
     #[serde(default)]
     pub snapshot_stalled: bool,
     /// Says that its store is nearly full, or that its quota refuses writes. `None` otherwise.
-    #[serde(default)]
     pub quota_warning: Option<String>,
     /// Whether its process is about to end.
     #[serde(default)]
     pub stopping: bool,
     /// How much of its data a starting node has loaded; `None` when all is loaded.
-    #[serde(default)]
     pub loading: Option<ReportedLoading>,
     /// Whether its clients may cut it off, pause it and crash it (`/v1/chaos`).
     #[serde(default)]
     pub chaos: bool,
     /// The links that it has cut because a client asked for it. `None` if it does not say.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub cuts: Option<ReportedCuts>,
     /// How many client tokens it accepts; 0 if it asks for none. `None` from an older version, which reports neither
     /// dates nor links.
-    #[serde(default)]
     pub client_tokens: Option<u8>,
     /// Says that its certificate or its authority has expired. `None` if neither has.
-    #[serde(default)]
     pub expired: Option<String>,
     /// Says which of the two expire soon.
     #[serde(default)]
@@ -123,24 +114,66 @@ pub struct NodeStatus {
     pub progress: Vec<ReportedProgress>,
 }
 
+/// The role of a node (Figure 4, and the pre-candidate of thesis 9.6).
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "String", into = "String")]
+pub enum ReportedRole {
+    Follower,
+    PreCandidate,
+    Candidate,
+    Leader,
+    /// A role that only a newer node knows, with the name that the node sent.
+    Unknown(String),
+}
+
+impl ReportedRole {
+    /// The name in a status, and in the output of commands.
+    pub fn name(&self) -> &str {
+        match self {
+            ReportedRole::Follower => "follower",
+            ReportedRole::PreCandidate => "pre-candidate",
+            ReportedRole::Candidate => "candidate",
+            ReportedRole::Leader => "leader",
+            ReportedRole::Unknown(name) => name,
+        }
+    }
+}
+
+impl From<String> for ReportedRole {
+    fn from(name: String) -> ReportedRole {
+        match name.as_str() {
+            "follower" => ReportedRole::Follower,
+            "pre-candidate" => ReportedRole::PreCandidate,
+            "candidate" => ReportedRole::Candidate,
+            "leader" => ReportedRole::Leader,
+            _ => ReportedRole::Unknown(name),
+        }
+    }
+}
+
+impl From<ReportedRole> for String {
+    fn from(role: ReportedRole) -> String {
+        role.name().to_owned()
+    }
+}
+
 /// How much of its data a starting node has loaded.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(expecting = "an object")]
 pub struct ReportedLoading {
-    /// What it does: `reading` its data directory, or `applying` its log.
-    pub doing: String,
-    /// How much is done.
+    pub doing: LoadingPhase,
+    /// Bytes or entries that are done.
     pub done: u64,
-    /// How much there is to do.
+    /// Bytes or entries in total.
     pub total: u64,
 }
 
 impl ReportedLoading {
     /// Describes the progress, as in "reading its data, 40 %".
     pub fn in_words(&self) -> String {
-        let what = match self.doing.as_str() {
-            "applying" => "applying its log",
-            _ => "reading its data",
+        let what = match self.doing {
+            LoadingPhase::Reading | LoadingPhase::Unknown(_) => "reading its data",
+            LoadingPhase::Applying => "applying its log",
         };
         format!("{what}, {} %", self.percent())
     }
@@ -149,6 +182,38 @@ impl ReportedLoading {
     pub fn percent(&self) -> u64 {
         let percent = u128::from(self.done) * 100 / u128::from(self.total.max(1));
         u64::try_from(percent).unwrap_or(100).min(100)
+    }
+}
+
+/// What a node does before it is ready.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "String", into = "String")]
+pub enum LoadingPhase {
+    /// Reading the data directory; counted in bytes.
+    Reading,
+    /// Applying the log to the store; counted in entries.
+    Applying,
+    /// A phase that only a newer node knows, with the name that the node sent.
+    Unknown(String),
+}
+
+impl From<String> for LoadingPhase {
+    fn from(name: String) -> LoadingPhase {
+        match name.as_str() {
+            "reading" => LoadingPhase::Reading,
+            "applying" => LoadingPhase::Applying,
+            _ => LoadingPhase::Unknown(name),
+        }
+    }
+}
+
+impl From<LoadingPhase> for String {
+    fn from(phase: LoadingPhase) -> String {
+        match phase {
+            LoadingPhase::Reading => "reading".to_owned(),
+            LoadingPhase::Applying => "applying".to_owned(),
+            LoadingPhase::Unknown(name) => name,
+        }
     }
 }
 
@@ -231,6 +296,67 @@ impl NodeStatus {
 
     /// Whether the node considers itself the leader.
     pub fn is_leader(&self) -> bool {
-        self.role == "leader"
+        self.role == ReportedRole::Leader
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mini_raft_protocol::RoleName;
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    /// An answer with the fields of the oldest release. Later releases have only added fields.
+    fn answer_of_oldest_release() -> Value {
+        json!({
+            "id": "node-0", "role": "leader", "term": 2, "leader": "node-0",
+            "commit_index": 7, "last_applied": 7, "last_index": 8, "durable_index": 8, "snapshot_index": 0,
+            "voters": ["node-0", "node-1"], "outgoing": [], "learners": [],
+            "forgetful": false, "disk_full": false, "stopping": false, "ready": true,
+            "keys": 3, "digest": "00000000000000ff",
+            "progress": [{ "id": "node-1", "match_index": 7, "next_index": 9, "forgetful": false }],
+            "cluster": "demo", "leader_url": "http://127.0.0.1:8000",
+            "peers": [{ "id": "node-0", "url": "http://127.0.0.1:8000" }],
+            "uptime_ms": 900, "version": "0.1.0",
+            "counters": {
+                "writes": 3, "reads": 0, "elections": 1, "leader_changes": 1,
+                "messages": 40, "messages_lost": 0, "syncs": 5, "sync_us_mean": 800,
+            },
+        })
+    }
+
+    #[test]
+    fn the_answer_of_the_oldest_release_is_read() {
+        let status: NodeStatus = serde_json::from_value(answer_of_oldest_release()).expect("a status");
+        assert!(status.is_leader());
+        assert!(status.is_of_older_version());
+        assert_eq!(status.loading, None);
+    }
+
+    #[test]
+    fn a_role_and_a_phase_of_a_newer_node_keep_their_names() {
+        let mut answer = answer_of_oldest_release();
+        answer["role"] = json!("Witness");
+        answer["loading"] = json!({ "doing": "verifying", "done": 1, "total": 4 });
+        answer["new_field"] = json!(true);
+        let status: NodeStatus = serde_json::from_value(answer.clone()).expect("a status");
+        assert_eq!(status.role.name(), "Witness");
+        assert_eq!(json!(status.role), answer["role"]);
+        assert_eq!(json!(status.loading), answer["loading"]);
+    }
+
+    #[test]
+    fn every_role_of_the_core_is_known_by_its_name() {
+        for (written, expected) in [
+            (RoleName::Follower, ReportedRole::Follower),
+            (RoleName::PreCandidate, ReportedRole::PreCandidate),
+            (RoleName::Candidate, ReportedRole::Candidate),
+            (RoleName::Leader, ReportedRole::Leader),
+        ] {
+            let read: ReportedRole = serde_json::from_value(json!(written)).expect("a role");
+            assert_eq!(read, expected);
+            assert_eq!(read.name(), written.as_str());
+        }
     }
 }

@@ -29,7 +29,7 @@ mod start;
 
 pub use actor::status::{ActorStatus, PeerProgress};
 pub use disk::DiskGauge;
-pub use disk::loading::{Directory, Loading, LoadingPhase};
+pub use disk::loading::Directory;
 pub use handle::change_history::Watcher;
 pub use handle::page_memory::{PageMemory, PageReservation};
 pub use handle::request::{CompletedRead, CompletedWrite, Consistency, Query, ReadResult, Rejection};

@@ -361,7 +361,7 @@ fn table(view: &ClusterView) -> String {
     let mut text = format!("\n    {}  {}  term  commit  applied\n", pad("node", 6), pad("role", 11));
     for node in &view.nodes {
         let (role, numbers) = match &node.status {
-            Ok(status) => (status.role.as_str(), numbers(status)),
+            Ok(status) => (status.role.name(), numbers(status)),
             Err(_) => ("unreachable", String::new()),
         };
         text.push_str(format!("    {}  {}{numbers}", pad(&node.node.id, 6), pad(role, 11)).trim_end());

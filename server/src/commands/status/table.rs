@@ -125,7 +125,7 @@ fn row(node: &NodeAnswer, view: &ClusterView, target: &ClusterTarget) -> [String
     let numbers =
         [status.term, status.commit_index, status.last_applied, status.last_index, status.snapshot_index];
     let [term, commit, applied, last, snapshot] = numbers.map(|number| number.to_string());
-    let role = if status.loading.is_some() { "loading".to_owned() } else { harmless(&status.role) };
+    let role = if status.loading.is_some() { "loading".to_owned() } else { harmless(status.role.name()) };
     let member = if status.joining {
         format!("{member}, joining")
     } else if view.has_lost_its_disk(status) {
@@ -226,7 +226,7 @@ mod tests {
     use clap::{Args, Command, FromArgMatches};
 
     use super::*;
-    use mini_raft_node::client::{NodeUrl, ReportedPeer};
+    use mini_raft_node::client::{NodeUrl, ReportedPeer, ReportedRole};
 
     fn target(args: &[&str]) -> ClusterTarget {
         let matches =
@@ -315,7 +315,7 @@ mod tests {
         let leaderless = |number, more| {
             let mut answer = node(number, more);
             let status = answer.status.as_mut().expect("a status");
-            (status.role, status.leader) = ("follower".to_owned(), None);
+            (status.role, status.leader) = (ReportedRole::Follower, None);
             answer
         };
         let (survivor, lost) = (|| leaderless(0, ""), |number| leaderless(number, r#","forgetful":true"#));

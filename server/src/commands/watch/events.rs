@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::time::SystemTime;
 
-use mini_raft_node::client::NodeStatus;
 use mini_raft_node::client::view::{ClusterHealth, ClusterView};
+use mini_raft_node::client::{NodeStatus, ReportedRole};
 
 use crate::output::text::thousands;
 
@@ -95,8 +95,8 @@ fn compare_statuses(then: &NodeStatus, now: &NodeStatus, changes: &mut ClusterCh
         let again = format!("{id} was started again, with entries up to {}", now.last_index);
         changes.push((ChangeKind::Other, again));
     }
-    if now.role != then.role && matches!(now.role.as_str(), "candidate" | "pre-candidate") {
-        changes.push((ChangeKind::Other, format!("{id} is a {} in term {}", now.role, now.term)));
+    if now.role != then.role && matches!(now.role, ReportedRole::Candidate | ReportedRole::PreCandidate) {
+        changes.push((ChangeKind::Other, format!("{id} is a {} in term {}", now.role.name(), now.term)));
     }
 }
 

@@ -1,7 +1,7 @@
 //! The parts of the screen.
 
-use mini_raft_node::client::NodeStatus;
 use mini_raft_node::client::view::{ClusterHealth, ClusterView, Membership, NodeAnswer};
+use mini_raft_node::client::{NodeStatus, ReportedRole};
 use ratatui::Frame;
 use ratatui::layout::{Constraint, Rect};
 use ratatui::style::Style;
@@ -41,11 +41,11 @@ impl Roles {
     fn of(view: &ClusterView) -> Roles {
         let mut roles = Roles::default();
         for node in &view.nodes {
-            match node.status.as_ref().map(|status| status.role.as_str()) {
+            match node.status.as_ref().map(|status| &status.role) {
                 Ok(_) if is_outside(view.membership(&node.node.id)) => roles.outside += 1,
-                Ok("leader") => roles.leaders += 1,
-                Ok("candidate" | "pre-candidate") => roles.candidates += 1,
-                Ok(_) => roles.followers += 1,
+                Ok(ReportedRole::Leader) => roles.leaders += 1,
+                Ok(ReportedRole::Candidate | ReportedRole::PreCandidate) => roles.candidates += 1,
+                Ok(ReportedRole::Follower | ReportedRole::Unknown(_)) => roles.followers += 1,
                 Err(_) => roles.unreachable += 1,
             }
         }
@@ -178,10 +178,10 @@ fn row_style(node: &NodeAnswer, view: &ClusterView, theme: Theme) -> Style {
     if view.has_lost_its_disk(status) {
         return theme.warning();
     }
-    match status.role.as_str() {
-        "leader" => theme.leader(),
-        "candidate" | "pre-candidate" => theme.warning(),
-        _ => Style::new(),
+    match status.role {
+        ReportedRole::Leader => theme.leader(),
+        ReportedRole::Candidate | ReportedRole::PreCandidate => theme.warning(),
+        ReportedRole::Follower | ReportedRole::Unknown(_) => Style::new(),
     }
 }
 
@@ -199,17 +199,18 @@ fn state(node: &NodeAnswer, view: &ClusterView, with_sign: bool) -> String {
         return if with_sign { format!("💾 {name}") } else { name };
     }
     let membership = view.membership(&node.node.id);
-    let (sign, name) = match node.status.as_ref().map(|status| status.role.as_str()) {
-        Ok("follower") if membership == Some(Membership::Learner) => ("🎓", "LEARNER".to_owned()),
+    let (sign, name) = match node.status.as_ref().map(|status| &status.role) {
+        Ok(ReportedRole::Follower) if membership == Some(Membership::Learner) => ("🎓", "LEARNER".to_owned()),
         Ok(_) if membership == Some(Membership::Removed) => ("🚪", "REMOVED".to_owned()),
         Ok(_) if membership == Some(Membership::NotAdded) => ("🚪", "NOT ADDED".to_owned()),
         Ok(_) if node.status.as_ref().is_ok_and(|status| view.has_lost_its_disk(status)) => {
             ("💾", "LOST DISK".to_owned())
         }
-        Ok("leader") => ("👑", "LEADER".to_owned()),
-        Ok("follower") => ("👤", "FOLLOWER".to_owned()),
-        Ok(role @ ("candidate" | "pre-candidate")) => ("🙋", role.to_uppercase()),
-        Ok(other) => ("👤", harmless(other).to_uppercase()),
+        Ok(ReportedRole::Leader) => ("👑", "LEADER".to_owned()),
+        Ok(ReportedRole::Follower) => ("👤", "FOLLOWER".to_owned()),
+        Ok(ReportedRole::PreCandidate) => ("🙋", "PRE-CANDIDATE".to_owned()),
+        Ok(ReportedRole::Candidate) => ("🙋", "CANDIDATE".to_owned()),
+        Ok(ReportedRole::Unknown(name)) => ("👤", harmless(name).to_uppercase()),
         Err(_) if view.has_stranger_at(&node.node.url) => ("❓", "STRANGER".to_owned()),
         Err(_) => ("💀", "UNREACHABLE".to_owned()),
     };

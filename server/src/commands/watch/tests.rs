@@ -116,6 +116,17 @@ fn the_quit_key_is_shown_wherever_there_is_room() {
 }
 
 #[test]
+fn every_role_is_shown_by_its_name_also_that_of_a_newer_node() {
+    let mut board = board(true);
+    let nodes = vec![node(0, "candidate", 5, 9), node(1, "pre-candidate", 5, 9), node(2, "witness", 5, 9)];
+    board.view = Some(ClusterView::from(nodes));
+    let text = as_text(&board, 100, 40);
+    for state in ["🙋 CANDIDATE", "🙋 PRE-CANDIDATE", "👤 WITNESS"] {
+        assert!(text.contains(state), "no {state:?} in\n{text}");
+    }
+}
+
+#[test]
 fn nodes_without_a_vote_are_labelled() {
     let mut board = board(true);
     let mut leader = node(0, "leader", 5, 1_100);

@@ -4,8 +4,8 @@ use std::io::Write;
 use std::time::Duration;
 
 use bytes::Bytes;
-use mini_raft_node::client::ApiRequest;
 use mini_raft_node::client::kv::WriteCondition;
+use mini_raft_node::client::{ApiRequest, ReportedRole};
 use mini_raft_tests::short_or_full;
 
 use crate::fixture::{BlockOn, STEADY, TestCluster, let_pass, put_once, raw};
@@ -46,7 +46,9 @@ fn a_leader_that_was_stopped_gives_no_stale_read_and_steps_down() {
             let (status, body) = (raw::status(reader), raw::until_closed(reader));
             assert!((status == 200 && body == after) || [307, 503, 504].contains(&status), "{status} {body}");
         }
-        test.until(&old.id, "its new term", |status| status.role == "follower" && status.term >= next.term);
+        test.until(&old.id, "its new term", |status| {
+            status.role == ReportedRole::Follower && status.term >= next.term
+        });
         test.all_equal();
     }
 }

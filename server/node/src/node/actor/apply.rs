@@ -13,7 +13,7 @@ use mini_raft_protocol::{Answer, Entry, Index, Payload, ProposalId, Snapshot};
 use tokio::time::Instant;
 
 use super::Actor;
-use crate::node::disk::loading::{Loading, LoadingPhase};
+use crate::client::{LoadingPhase, ReportedLoading};
 use crate::node::handle::inbox::ActorInput;
 use crate::node::handle::request::{CompletedWrite, Rejection};
 use crate::platform::{self, StoreStep};
@@ -193,9 +193,9 @@ impl Actor {
 
     /// Progress in applying the log that this node started with. `None` when that is done, or when it cannot continue
     /// before a leader says what is committed.
-    pub(super) fn loading(&self) -> Option<Loading> {
+    pub(super) fn loading(&self) -> Option<ReportedLoading> {
         let committed = &self.committed;
-        (!committed.caught_up && !committed.is_all_applied()).then(|| Loading {
+        (!committed.caught_up && !committed.is_all_applied()).then(|| ReportedLoading {
             doing: LoadingPhase::Applying,
             done: committed.applied.0,
             total: self.node.last_applied().0,

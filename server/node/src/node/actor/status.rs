@@ -7,13 +7,12 @@ use mini_raft_protocol::{Index, NodeId, RoleName, Term};
 use serde::Serialize;
 
 use super::Actor;
-use crate::node::disk::loading::Loading;
+use crate::client::ReportedLoading;
 
 /// The state of a node at one moment.
 #[derive(Clone, Debug, Serialize)]
 pub struct ActorStatus {
     pub id: NodeId,
-    #[serde(serialize_with = "role_name")]
     pub role: RoleName,
     pub term: Term,
     /// The leader, if this node knows one.
@@ -59,7 +58,7 @@ pub struct ActorStatus {
     /// the cluster, has room on its disk and in its log, goes on applying entries, and is not about to end.
     pub ready: bool,
     /// Progress with the log that the node started with; `None` when that is done.
-    pub loading: Option<Loading>,
+    pub loading: Option<ReportedLoading>,
     /// Whether the node has applied what was committed when it started.
     #[serde(skip)]
     pub caught_up: bool,
@@ -110,7 +109,7 @@ impl ActorStatus {
     }
 
     /// The status of a node that is still reading its data directory, and does not know its contents yet.
-    pub fn while_loading(id: NodeId, loading: Loading) -> ActorStatus {
+    pub fn while_loading(id: NodeId, loading: ReportedLoading) -> ActorStatus {
         ActorStatus {
             id,
             role: RoleName::Follower,
@@ -219,8 +218,4 @@ impl Actor {
                 .collect(),
         }
     }
-}
-
-fn role_name<S: serde::Serializer>(role: &RoleName, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.serialize_str(role.as_str())
 }

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use anyhow::{Context, Result};
-use serde::Serialize;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
+use crate::client::{LoadingPhase, ReportedLoading};
 use crate::limits::Limits;
 use crate::platform::spawn_thread;
 use crate::settings::NodeSettings;
@@ -19,27 +19,6 @@ use crate::storage::{
 };
 use crate::store::Store;
 use crate::wire::ClusterId;
-
-/// A node's progress with the log that it starts with.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Loading {
-    /// The current step.
-    pub doing: LoadingPhase,
-    /// Bytes or entries that are done.
-    pub done: u64,
-    /// Bytes or entries in total.
-    pub total: u64,
-}
-
-/// What a node does before it is ready.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum LoadingPhase {
-    /// Reading the data directory; counted in bytes.
-    Reading,
-    /// Applying the log to the store; counted in entries.
-    Applying,
-}
 
 /// Progress in reading the data directory. Clones share the same counters.
 #[derive(Clone, Debug, Default)]
@@ -51,13 +30,13 @@ pub(in crate::node) struct ReadingGauge {
 
 impl ReadingGauge {
     /// The progress; `None` when everything is read.
-    pub(in crate::node) fn now(&self) -> Option<Loading> {
+    pub(in crate::node) fn now(&self) -> Option<ReportedLoading> {
         let total = self.bytes.load(Ordering::Relaxed);
         let done = self.bytes_read.load(Ordering::Relaxed).min(total);
         if self.is_done.load(Ordering::Acquire) {
             return None;
         }
-        Some(Loading { doing: LoadingPhase::Reading, done, total })
+        Some(ReportedLoading { doing: LoadingPhase::Reading, done, total })
     }
 
     /// Notes that everything is read.

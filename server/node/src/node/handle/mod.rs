@@ -20,10 +20,11 @@ use self::inbox::{ActorInput, Inbox};
 use self::request::{
     ActorRequest, CompletedRead, CompletedWrite, Consistency, DiskStatus, Query, Rejection, Responder,
 };
+use crate::client::ReportedLoading;
 use crate::feed::{FeedView, FrameId};
 use crate::limits::Limits;
 use crate::node::actor::status::ActorStatus;
-use crate::node::disk::loading::{Loading, ReadingGauge};
+use crate::node::disk::loading::ReadingGauge;
 use crate::platform::watch;
 use crate::store::{Compacted, RequestKey};
 
@@ -38,7 +39,7 @@ pub enum NodeFailure {
     /// The actor declined it.
     Rejection(Rejection),
     /// The node is still reading its data directory.
-    Loading(Loading),
+    Loading(ReportedLoading),
     /// The node does not take part yet: it asks its peers whether its empty disk is a new one.
     Starting,
     /// Too many requests are waiting already.

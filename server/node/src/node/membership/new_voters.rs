@@ -13,7 +13,7 @@ use serde::Deserialize;
 use tokio::time::{Instant, sleep};
 
 use super::{ChangeError, Coordinator};
-use crate::client::ReportedLoading;
+use crate::client::{LoadingPhase, ReportedLoading};
 use crate::node::peers::connection::PeerConnection;
 use crate::node::{ActorStatus, NodeFailure, Rejection};
 
@@ -34,7 +34,7 @@ struct NewVoterStatus {
 impl NewVoterStatus {
     /// Whether the node still reads its directory. It says that it is not forgetful then, but does not know.
     fn is_reading(&self) -> bool {
-        self.loading.as_ref().is_some_and(|loading| loading.doing == "reading")
+        self.loading.as_ref().is_some_and(|loading| loading.doing == LoadingPhase::Reading)
     }
 }
 

@@ -8,7 +8,8 @@ use tokio::time::sleep;
 
 use super::search::AddressList;
 use super::{CallError, Membership};
-use crate::node::{ActorStatus, Loading, NodeFailure, NodeHandle};
+use crate::client::ReportedLoading;
+use crate::node::{ActorStatus, NodeFailure, NodeHandle};
 use crate::wire::MemberRequest;
 
 /// Delays before a report: the first one, and the upper limit.
@@ -24,7 +25,7 @@ pub(in crate::node) async fn explain_wait(membership: Membership, node: NodeHand
         let (what, mut peers) = match node.status().await {
             Ok(status) if status.ready || status.stopping => return,
             Ok(status) => (describe_wait(&membership, &status), status.members().into_iter().collect()),
-            Err(NodeFailure::Loading(Loading { done, total, .. })) => {
+            Err(NodeFailure::Loading(ReportedLoading { done, total, .. })) => {
                 tracing::info!("this node is not ready: it has read {done} of {total} bytes of its data");
                 continue;
             }
