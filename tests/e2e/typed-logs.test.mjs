@@ -38,8 +38,9 @@ pageTest("From Learn, logs are typed, mended with clicks and keys, kept over a r
   await field.fill("2 1");
   await exists(page, "no");
   await dialog.getByRole("button", { name: "Play from here" }).waitFor({ state: "hidden" });
-  await field.fill("S1 has 1 2, S2 has 1 3, S3 has 1 4. Can that happen?");
+  await field.fill("S1 has 1 2, S2 has 1 3, S3 has 1 4.\nCan that happen?");
   await dialog.getByText("Nobody could have won term 4").waitFor();
+  await dialog.getByText("3 servers, all running, no leader given. Line 2 is not used.").waitFor();
 
   await dialog.getByRole("group", { name: "S1" }).getByRole("button", { name: /^entry 2/ }).click();
   await exists(page, "yes");
@@ -48,10 +49,11 @@ pageTest("From Learn, logs are typed, mended with clicks and keys, kept over a r
   await dialog.getByRole("button", { name: "Try it with 5 servers" }).click();
   await exists(page, "yes");
   await dialog.getByRole("button", { name: "S3: down" }).click();
+  await dialog.getByRole("button", { name: "S3: leader" }).click();
 
   await page.reload();
   await open();
-  assert.equal(await field.inputValue(), "S1: 1 2\nS2: 1 3\nS3: 1 4 (down)\nS4: empty\nS5: empty\n");
+  assert.equal(await field.inputValue(), "S1: 1 2\nS2: 1 3\nS3: 1 4 (leader) (down)\nS4: empty\nS5: empty\n");
   await dialog.getByRole("button", { name: "Play from here" }).click();
   await viewIs(page, "play");
   await becomes(page, "node-2", { role: "down" });

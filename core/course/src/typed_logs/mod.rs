@@ -152,7 +152,7 @@ impl TypedLogs {
     }
 
     /// Gives each server without a name the usual one for its position, or the next one that is free.
-    fn name_unnamed(&mut self) {
+    pub fn name_unnamed(&mut self) {
         for position in 0..self.servers.len() {
             if self.servers[position].name.is_empty() {
                 let free_name = (position..).map(usual_name).find(|name| !self.has_name(name));

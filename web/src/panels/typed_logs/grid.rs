@@ -48,7 +48,7 @@ pub(super) fn Grid(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     }
 }
 
-/// The log of one server, with buttons that add an entry, remove the last one, and mark the server as down.
+/// The log of one server, with buttons that add an entry, remove the last one, and mark it as a leader or as down.
 #[component]
 fn Row(server: usize, view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     let row = Memo::new(move |_| view.read().rows.get(server).cloned().unwrap_or_default());
@@ -78,6 +78,9 @@ fn Row(server: usize, view: Memo<TypedView>, editor: Editor) -> impl IntoView {
                 </button>
                 <button type="button" aria-label=label("remove the last entry") aria-disabled=move || (length.get() == 0).to_string() on:click=move |_| change(Change::RemoveLast)>
                     "−"
+                </button>
+                <button type="button" aria-label=label("leader") aria-pressed=move || row.read().leads.to_string() on:click=move |_| change(Change::ToggleLeader)>
+                    "leader"
                 </button>
                 <button type="button" aria-label=label("down") aria-pressed=move || row.read().is_down.to_string() on:click=move |_| change(Change::ToggleDown)>
                     "down"

@@ -101,6 +101,7 @@ fn Contents() -> impl IntoView {
                 <div inert=is_wrong><Grid view editor/></div>
             </div>
             <div class="typed-answers" inert=is_wrong hidden=move || view.read().rows.is_empty()>
+                <Assumptions view/>
                 <Existence view editor/>
                 <Outlook view/>
                 <Link view/>
@@ -124,6 +125,17 @@ fn Reading(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
     };
     let note = move |note: ReadingNote| view! { <p>{note.text}" "{note.offer.map(button)}</p> };
     move || notes.get().into_iter().map(note).collect_view()
+}
+
+/// Says what the answers below it assume, and which lines they ignore.
+#[component]
+fn Assumptions(view: Memo<TypedView>) -> impl IntoView {
+    view! {
+        <p class="typed-assumed" role="status">
+            "Assumed: whole logs, "{move || view.read().assumed.clone()}" "
+            <b>{move || view.read().unused.clone()}</b>
+        </p>
+    }
 }
 
 /// Says whether Raft can produce these logs, why, and by which history. If only a larger cluster can, a button adds the

@@ -22,7 +22,7 @@ impl Delimiter {
         [Sign('|'), Sign('\t'), Sign(';'), Sign(','), Spaces(Gap::Wide), Spaces(Gap::Space)]
     };
 
-    /// Splits a line, but not within brackets or quotation marks.
+    /// Splits a line, but not within brackets or quotation marks: `S1,"1,1,3"` has two cells.
     pub(super) fn cells(self, line: &[Token]) -> Row {
         // In `| a | b |`, the outer bars are borders: there is no cell before the first, or after the last.
         let has_borders = self == Delimiter::Sign('|');
@@ -60,7 +60,8 @@ impl Delimiter {
         row
     }
 
-    /// Splits a line below a header. Where spaces do not show an empty cell, the alignment does.
+    /// Splits a line below a header. Where spaces do not show an empty cell, the alignment does: in `S2  1     2`
+    /// below `    1  2  term`, the 2 is the term.
     pub(super) fn cells_below(self, header: &Row, line: &[Token]) -> Row {
         let Delimiter::Spaces(_) = self else { return self.cells(line) };
         // Split at wide gaps if that gives a cell for each head. A line without wide gaps is split at every space.
@@ -186,7 +187,8 @@ fn has_data_after_title(cell: &[Token]) -> bool {
     number_follows || after_remark.iter().any(|token| !token.is_any_sign_of(":="))
 }
 
-/// Returns whether a title has one of the keywords, and no other word that matters.
+/// Returns whether a title has one of the keywords, and no other word that matters: `Current term`, but not
+/// `Term voted`.
 fn says_only(title: &[&Kind], keywords: &[&str]) -> bool {
     title.iter().any(|kind| kind.is_any(keywords))
         && title

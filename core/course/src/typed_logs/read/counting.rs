@@ -22,7 +22,7 @@ fn numbers_are_indexes(servers: &[Server], rows: &[&[&Token]], notes: &mut Notes
     if !counts_up || tokens().any(|token| states_its_term(token, notes)) {
         return false;
     }
-    // A bare `1 2` is too common to doubt.
+    // A bare `1 2` is too common to doubt, unlike `1 2 3`, `1 2 (term 1)`, `[1][2]` and `1:x=3 2:y=1`.
     let is_long = servers.iter().any(|server| server.log.len() > 2);
     let exceeds_term =
         servers.iter().any(|server| server.term.is_some_and(|term| term < server.log.len() as u64));

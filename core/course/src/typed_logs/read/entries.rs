@@ -25,7 +25,7 @@ pub(super) fn with_entries(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
     let mut previous = 0..0;
     while at < tokens.len() {
         let rest = &tokens[at..];
-        // One separator may stand between neighbours.
+        // One separator may stand between neighbours: `(1, x), (2, y)`.
         let neighbour = if at <= previous.end + 1 { &tokens[previous.clone()] } else { &[] };
         let entry = if let Some((fields, length)) = bracketed(&found, neighbour, rest) {
             previous = at..at + length;
@@ -100,7 +100,7 @@ impl Fields {
     /// Reads the inside of an entry, such as `2, term: 1, x=3`. `None` if the tokens are more than one entry.
     fn read(mut rest: &[Token]) -> Option<Fields> {
         let mut fields = Fields::default();
-        // After a number and its command, another bare number would begin the next entry.
+        // After a number and its command, another bare number would begin the next entry: `[1:a 1:b]`.
         let mut has_all_numbers = false;
         while let Some(first) = rest.first() {
             let mut length = 1;
@@ -214,7 +214,7 @@ fn bracketed(before: &[Token], neighbour: &[Token], rest: &[Token]) -> Option<(F
         return Some((fields, end));
     }
 
-    // The other words were read as a command. Rule out brackets in which they mean something else.
+    // The other words were read as a command. They mean something else in `(leader, term 3)` and `(2 entries)`.
     let is_state = inner
         .iter()
         .any(|token| token.kind.is_in(&[words::LOG, words::LEADER, words::FOLLOWER, words::DOWN]));
@@ -228,7 +228,7 @@ fn bracketed(before: &[Token], neighbour: &[Token], rest: &[Token]) -> Option<(F
     }
 
     if !neighbour.is_empty() {
-        // The entries of one log are written alike.
+        // The entries of one log are written alike, so `(term 3)` is not one after `(1, x=3)`.
         let is_alike = neighbour[0].kind == rest[0].kind && has_term_key(neighbour) == has_term_key(inner);
         return is_alike.then_some((fields, end));
     }

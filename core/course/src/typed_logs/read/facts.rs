@@ -1,4 +1,4 @@
-//! Reads what a sentence says about a server.
+//! Reads what a row says about its server.
 //!
 //! ```text
 //! facts  = phrase* [entry+ | "empty" | "same as" name] phrase*
@@ -98,7 +98,7 @@ impl<'t> Facts<'t> {
     /// Uses or skips the phrase with which `rest` begins, and returns its length.
     fn read_phrase(&mut self, before: &[Token], rest: &'t [Token]) -> Result<usize, ReadError> {
         let (phrase, after) = rest.split_at(phrase_length(rest));
-        match Phrase::read(phrase, before.is_empty(), self.has_log()) {
+        match Phrase::read(phrase, self.has_log()) {
             Ok(said) => {
                 check_term_is_apart(phrase, after)?;
                 self.add(said)?;
@@ -131,10 +131,11 @@ impl<'t> Facts<'t> {
         let log_follows = after.iter().any(|token| token.kind.is_any(words::LOG));
         let is_about_last_entry =
             unknown.text().to_ascii_lowercase().starts_with("last") && !unknown.kind.is_any(words::NUMBERED);
+        // `S1: lastLogTerm=3`
         if is_about_last_entry && !self.has_log() && !log_follows {
             Err(unknown.error(WHOLE_LOGS))
         } else if continues_with_number(after) {
-            // The number may belong to the unknown words as well as to the log: `S1 then appends 2`.
+            // The number may belong to the unknown words as well as to the log: `S1: 1 plus 2`.
             Err(not_a_term(unknown))
         } else if !may_be_entry && (is_field || log_follows || (self.has_log() && !is_unit)) {
             Ok(())
@@ -158,8 +159,11 @@ impl<'t> Facts<'t> {
 
     /// Adds what a phrase says. It overrides earlier phrases, except that a second current term is an error.
     fn add(&mut self, phrase: Phrase<'t>) -> Result<(), ReadError> {
-        self.is_leader =
-            phrase.is_leader.or(leads_after(self.is_down == Some(true), phrase.is_down)).or(self.is_leader);
+        // In `(leader, crashed, now up)`, the server has come back as a follower.
+        if self.is_down == Some(true) && phrase.is_down == Some(false) {
+            self.is_leader = Some(false);
+        }
+        self.is_leader = phrase.is_leader.or(self.is_leader);
         self.is_down = phrase.is_down.or(self.is_down);
         self.same_as = phrase.same_as.or(self.same_as);
         if phrase.has_empty_log {
@@ -201,7 +205,7 @@ fn continues_with_number(after: &[Token]) -> bool {
     after.first().is_some_and(|next| next.kind.is_number() && next.gap != Gap::Break)
 }
 
-/// Returns whether a label or a word such as `log` comes next, perhaps after closing brackets.
+/// Returns whether a label or a word such as `log` comes next, perhaps after closing brackets: `T3] log`.
 fn introduces_log(tokens: &[Token]) -> bool {
     let next = tokens.iter().find(|token| token.kind != Kind::Close);
     next.is_some_and(|next| next.kind.is_label() || next.kind.is_any(words::LOG))
@@ -222,7 +226,8 @@ fn phrase_length(tokens: &[Token]) -> usize {
         // `same as` still needs its name, even after a separator.
         let follows_comma = token.gap == Gap::Break && !last.kind.is_any(&["as", "like"]);
         let is_key = token.kind.is_word() && tokens.get(at + 1).is_some_and(|next| next.kind.is_label());
-        let begins_field = is_key && before.iter().all(|word| words::is_known(&word.kind));
+        // `leader term=3` has two phrases, but `new leader: 1 2` has one.
+        let begins_field = is_key && Phrase::read(before, false).is_ok();
         if follows_comma || token.kind.is_any(&["and", "but"]) || begins_field {
             return at;
         }
@@ -235,7 +240,7 @@ fn phrase_length(tokens: &[Token]) -> usize {
         if token.kind.is_number() && expects_number(before) {
             return at + 1;
         }
-        // Any other number begins the log. A word such as `empty` stays in the phrase.
+        // Any other number begins the log, as in `leader 1 2`. A word such as `empty` stays in the phrase.
         if !token.kind.is_word() && (token.kind.begins_log() || token.kind == Kind::Close) {
             return at;
         }
@@ -256,17 +261,12 @@ fn expects_number(before: &[Token]) -> bool {
     follows(before, &[words::TERM, words::INDEX, words::NUMBERED])
 }
 
-/// The value of a key is a negative number, a group in brackets, or one token.
+/// The value of a key is a negative number, a group in brackets, or one token: `-1`, `[3, 2]`, `S1`.
 fn value_length(tokens: &[Token]) -> usize {
     match tokens {
         [minus, _, ..] if minus.is_any_sign_of("-") => 2,
         _ => group_length(tokens).unwrap_or(1),
     }
-}
-
-/// A server that was down comes back as a follower. `None` if its role stays.
-pub(super) fn leads_after(was_down: bool, is_down: Option<bool>) -> Option<bool> {
-    (was_down && is_down == Some(false)).then_some(false)
 }
 
 /// Returns whether these tokens end with one of these words, perhaps with `:` or `is` after it.
@@ -287,7 +287,7 @@ fn not_a_term(token: &Token) -> ReadError {
     token.error(format!("“{}” is not a term. Write only the number of each entry's term", token.text()))
 }
 
-pub(super) fn not_understood(token: &Token) -> ReadError {
+fn not_understood(token: &Token) -> ReadError {
     let word = token.text();
     if word.starts_with(char::is_numeric) {
         return not_a_term(token);

@@ -34,7 +34,7 @@ impl Row<'_> {
         self.rest.first().is_some_and(|next| next.kind.begins_log())
     }
 
-    /// Returns whether no plain number follows the first one closely.
+    /// Returns whether no plain number follows the first one closely, as in `2  1` and `2 [1]`.
     fn has_gap(&self) -> bool {
         self.rest.first().is_none_or(|next| next.gap >= Gap::Wide || !next.kind.is_number())
     }
@@ -45,7 +45,7 @@ impl Row<'_> {
             if first.gap >= Gap::Wide && first.kind.is_number() && second.gap == Gap::Space)
     }
 
-    /// Returns whether the terms would decrease if the number were an entry.
+    /// Returns whether the terms would decrease if the number were an entry, as in `3 1 1`.
     fn decreases(&self) -> bool {
         self.rest.first().and_then(|next| next.kind.term()).is_some_and(|term| term < self.value())
     }
@@ -116,7 +116,7 @@ fn numbered_rows(lines: &[Vec<Token>], notes: &mut Notes) -> Result<Vec<usize>, 
     let mut rows: Vec<Row> =
         lines.iter().enumerate().filter_map(|(at, line)| row(at, without_bullet(line))).collect();
     rows.retain(|row| !row.has_colon());
-    // A row of indexes may stand above them.
+    // A row of indexes, such as `1 2 3`, may stand above them.
     if rows.len() > 2 && !are_distinct(&rows) && is_row_of_indexes(&rows[0]) {
         rows.remove(0);
     }
@@ -177,7 +177,12 @@ fn are_partly_set_apart(rows: &[Row]) -> bool {
     })
 }
 
-/// Returns whether the rest of each row begins below the first entry of the leader, or below the first index.
+/// Returns whether the rest of each row begins below the first entry of the leader, or below the first index:
+///
+/// ```text
+/// Leader      1 2
+/// Follower 1  1
+/// ```
 fn are_aligned(rows: &[Row], lines: &[Vec<Token>]) -> bool {
     rows_after(lines, &[words::LEADER, words::INDEX]).iter().any(|guide| {
         let is_below = |row: &Row| row.rest.first().is_some_and(|next| next.column == guide.number.column);

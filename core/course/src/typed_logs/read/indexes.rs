@@ -56,11 +56,15 @@ fn is_row_of_indexes(
     if !is_at_top || count < 2 || below.is_empty() {
         return false;
     }
-    // If the log below has a name, a log in this line would have one too.
+    // `Problem 2, part 3`
+    if !line.windows(count).any(|run| run.iter().all(|token| token.kind.is_number())) {
+        return false;
+    }
+    // If the log below has a name, as in `1 2 3` above `S1: 1 1`, a log in this line would have one too.
     if has_name(&below[0]) && !has_name(line) {
         return notes.choose(Choice::FirstRowIsIndexes, true);
     }
-    // Indexes would reach as far as the longest log.
+    // Indexes would reach as far as the longest log, so `1 2` above `1 1 2` is a log.
     if below.iter().any(|log| count_entries(log) > count) {
         return false;
     }
@@ -81,14 +85,13 @@ fn is_likely_header(line: &[Token], count: usize, below: &[Vec<Token>]) -> bool 
     below[0].iter().any(is_server) && (spans_logs || !is_like_log)
 }
 
-/// Reports what a row of indexes has beside its numbers and a known title.
+/// Reports what a row of indexes has beside its numbers and a known title, such as `Eintrag` in `Eintrag: 1 2 3`.
 fn skip_unused(line: &[Token], notes: &mut Notes) {
     if !has_known_title(line) {
         notes.skipped.extend(title(line).cloned());
     }
     for token in line {
-        let is_extra =
-            matches!(token.kind, Kind::Sign(_) | Kind::Entry { .. } | Kind::Pair { .. } | Kind::Size(_));
+        let is_extra = matches!(token.kind, Kind::Sign(_) | Kind::Entry { .. } | Kind::Pair { .. });
         if is_extra && !token.is_any_sign_of("←") {
             notes.skipped.push(token.clone());
         }
@@ -118,7 +121,8 @@ fn has_known_title(line: &[Token]) -> bool {
     title(line).all(|word| word.kind.is_in(&[words::INDEX, words::LOG, words::SERVER]))
 }
 
-/// Returns whether a line names a server or says something about one, so that its numbers are not indexes.
+/// Returns whether a line names a server or says something about one, as `ann: 1 2 (down)` does. Its numbers are
+/// then not indexes.
 fn is_about_server(line: &[Token]) -> bool {
     let begins_with_name = line[0].kind.is_name();
     line.iter().any(|token| {

@@ -1,22 +1,25 @@
-//! Reads logs as people write them: a line for each server, a table, a program's output, or the text of a question.
+//! Reads logs as people write them: a row for each server, a table, or a program's output.
+//!
+//! Sentences decide nothing, because no list of words can tell a story from a state. Logs come only from rows and
+//! tables. A state comes only from a remark in its server's row, or from one of the [`fixed_forms`].
 //!
 //! Answers about misread logs would look right. So each part of a text is used, reported as [`Skipped`], or refused
 //! with its place. Where the text leaves a [`Choice`], a second pass takes the other answer; if that fits too and gives
 //! other logs, it is reported as an [`Ambiguity`].
 //!
-//! A pass goes through [`split`](mod@split), [`table`], [`entries`], [`punctuation`], [`first_column`], [`names`],
-//! [`indexes`], [`statements`](mod@statements), [`items`], [`facts`], [`servers`](mod@servers), [`whole_logs`],
-//! [`notation`] and [`counting`]. After an edit, [`mod@write`] turns the logs into a text again.
+//! A pass goes through [`split`](mod@split), [`fixed_forms`], [`table`], [`entries`], [`punctuation`], [`first_column`],
+//! [`names`], [`indexes`], [`segments`](mod@segments), [`server_rows`](mod@server_rows), [`facts`],
+//! [`used_rows`](mod@used_rows), [`servers`](mod@servers), [`whole_logs`], [`notation`] and [`counting`]. After an edit,
+//! [`mod@write`] turns the logs into a text again.
 
 mod cells;
-mod clauses;
 mod commands;
 mod counting;
 mod entries;
 mod facts;
 mod first_column;
+mod fixed_forms;
 mod indexes;
-mod items;
 mod names;
 mod namesakes;
 mod notation;
@@ -24,11 +27,14 @@ mod notes;
 mod phrase;
 mod punctuation;
 mod row;
+mod segments;
+mod server_rows;
 mod servers;
 mod split;
-mod statements;
 mod table;
 mod tokens;
+mod unnamed;
+mod used_rows;
 mod whole_logs;
 mod words;
 mod write;
@@ -41,24 +47,29 @@ use mini_raft_protocol::EntryId;
 pub use self::commands::CommandConflict;
 use self::commands::PlacedCommands;
 use self::first_column::mark_names;
+use self::fixed_forms::FixedForm;
 use self::indexes::take_indexes;
 pub(super) use self::names::{final_name, is_systematic, name_of};
-use self::names::{letters_without_colon, with_names};
+use self::names::{marks_without_colon, with_names};
 use self::notes::Notes;
 pub use self::notes::{Ambiguity, Choice, Skipped};
 use self::punctuation::{interpret, without_comments, without_margin};
 use self::row::line_without_header;
+use self::segments::{Segment, segments};
+use self::server_rows::server_rows;
 use self::servers::servers;
 use self::split::split;
-use self::statements::statements;
 use self::table::Table;
 use self::tokens::{Gap, Kind, Token};
 pub(super) use self::tokens::{WORD_MAX, shortened};
+use self::used_rows::used_rows;
 use self::write::write;
 use super::TypedLogs;
 
 const WHOLE_LOGS: &str =
     "this gives only the last entry of a log. The answers need whole logs: write them as in S1: 1 1 2";
+const WHOSE_LOG: &str =
+    "it is not clear whose log this is. Write each log on one line after its name, as in S1: 1 1 2";
 
 /// The maximum length of a text, in bytes.
 const TEXT_BYTES_MAX: usize = 10_000;
@@ -74,6 +85,8 @@ pub struct Reading {
     pub index_is_first: Option<bool>,
     /// The parts of the text that were not used, in their order.
     pub skipped: Vec<Skipped>,
+    /// The lines of which nothing was used, counted from 1. `skipped` quotes them too.
+    pub unused_lines: Vec<usize>,
     /// The other readings that fit.
     pub ambiguities: Vec<Ambiguity>,
     /// An entry with two commands. The logs have only terms, so their own answers do not know of it.
@@ -123,19 +136,24 @@ impl TypedLogs {
         let (logs, first_index) = pass(&lines, &mut notes)?;
         if logs.servers.is_empty() && !text.trim().is_empty() {
             return Err(error_at_start(
-                "there is no log yet. Write the terms of its entries, as in S1: 1 1 2",
+                "there is no log yet. Begin a line with each server's name and terms, as in S1: 1 1 2",
             ));
         }
 
         // This comes first, because commands that conflict do not count as skipped.
         let conflict = notes.commands.conflict(&mut notes.skipped);
-        let skipped = numbered_lines(&text).flat_map(|(line, text)| notes.skipped_in(text, line)).collect();
+        let skipped: Vec<Skipped> =
+            numbered_lines(&text).flat_map(|(line, text)| notes.skipped_in(text, line)).collect();
+        let mut unused_lines: Vec<usize> = skipped.iter().map(|part| part.line).collect();
+        unused_lines.dedup();
+        unused_lines.retain(|line| !notes.used_lines.contains(line));
         let ambiguities = ambiguities(&lines, &logs, first_index, &notes.choices);
         Ok(Reading {
             logs,
             first_index,
             index_is_first: notes.likely_answer(Choice::IndexIsFirst),
             skipped,
+            unused_lines,
             ambiguities,
             conflict,
             commands: notes.commands.by_entry(),
@@ -155,7 +173,7 @@ fn numbered_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
 /// Returns the tokens of each line. Empty lines and the rules of tables are left out.
 fn tokenize(text: &str) -> Vec<Vec<Token>> {
     let mut lines: Vec<Vec<Token>> = numbered_lines(text).map(|(line, text)| split(text, line)).collect();
-    // In Markdown, the line above the rule is the header, even if it has only numbers.
+    // In Markdown, the line above the rule `|--|--|` is the header, even if it has only numbers.
     let rule = numbered_lines(text).position(|(_, text)| text.contains("-|") || text.contains("- |"));
     if let Some(rule) = rule
         && rule > 0
@@ -164,7 +182,7 @@ fn tokenize(text: &str) -> Vec<Vec<Token>> {
         lines[rule].clear();
         name_indexes(&mut lines[rule - 1]);
     }
-    // Spreadsheets write an empty row as its delimiters.
+    // Spreadsheets write an empty row as its delimiters: `;;;`.
     lines.retain(|line| !without_margin(line).iter().all(|token| token.is_any_sign_of(",;\t|\"")));
     lines
 }
@@ -194,7 +212,16 @@ fn ambiguities(
 
 /// Reads the lines once. Returns the logs, and the index that the text gives their first entries.
 fn pass(text: &[Vec<Token>], notes: &mut Notes) -> Result<(TypedLogs, Option<u64>), ReadError> {
-    let text = without_comments(text, notes);
+    let mut forms = Vec::new();
+    let mut other_lines = Vec::new();
+    for line in text {
+        match FixedForm::read(line) {
+            Some(form) => forms.push(form),
+            None => other_lines.push(line.clone()),
+        }
+    }
+
+    let text = without_comments(&other_lines, notes);
     let mut rest = &text[..];
     let mut lines: Vec<Vec<Token>> = Vec::new();
     // The first index of each table and of each row of indexes, with its place in the text.
@@ -203,13 +230,14 @@ fn pass(text: &[Vec<Token>], notes: &mut Notes) -> Result<(TypedLogs, Option<u64
     while let Some(line) = rest.first() {
         let mut height = bracket_height(rest);
         if height > 1 {
-            // A list that spans several lines is read as one line.
+            // A list that spans several lines, from `S1: [` to `]`, is read as one line.
             lines.push(interpret(&rest[..height].concat(), notes));
         } else if let Some(table) = Table::find(rest) {
             if let Some(index) = table.first_index() {
                 starts.push((index, &line[0]));
             }
             height = table.height;
+            notes.used_lines.push(line[0].line);
             lines.extend(table.lines(notes)?);
         } else if line[0].kind.is_any(words::COMMAND)
             && let Some(above) = lines.last().filter(|above| is_row_of_terms(above))
@@ -223,16 +251,17 @@ fn pass(text: &[Vec<Token>], notes: &mut Notes) -> Result<(TypedLogs, Option<u64
     }
 
     mark_names(&mut lines, notes)?;
-    let list_letters = letters_without_colon(&lines);
+    let list_marks = marks_without_colon(&lines);
     for line in &mut lines {
         *line = with_names(line);
     }
     lines.retain(|line| !line.is_empty());
 
-    // Rows of indexes would be read as logs, so take them out. All must begin at the same index, because the logs are
-    // compared position by position.
+    // Rows of indexes would be read as logs, so take them out. All must begin at the same index, unlike
+    // `index 1 2` and `index 5 6`, because the logs are compared position by position.
     let index_rows = take_indexes(&mut lines, notes);
     for row in &index_rows {
+        notes.used_lines.push(row[0].line);
         if let Some(index) = row[0].kind.value() {
             starts.push((index, &row[0]));
         }
@@ -244,15 +273,18 @@ fn pass(text: &[Vec<Token>], notes: &mut Notes) -> Result<(TypedLogs, Option<u64
         );
     }
 
-    let sentences = statements(&lines, notes);
-    let (mut logs, first_in_entries) =
-        servers(&sentences, index_rows.first().map_or(&[], Vec::as_slice), &list_letters, notes)?;
+    let segments: Vec<Vec<Segment>> = lines.iter().map(|line| segments(line)).collect();
+    let rows = server_rows(&segments, notes)?;
+    let rows = used_rows(&rows, &list_marks, notes);
+    let indexes = index_rows.first().map_or(&[][..], Vec::as_slice);
+    let (mut logs, first_in_entries) = servers(&rows, &forms, indexes, notes)?;
     for server in &mut logs.servers {
         server.name = final_name(&server.name);
     }
     Ok((logs, first_in_entries.or(first_in_header)))
 }
 
+/// Recognises `term: 1 1` and `S1 log: 1 1`.
 fn is_row_of_terms(line: &[Token]) -> bool {
     line.iter().any(|token| token.kind.is_in(&[words::INDEX, words::LOG]))
         || line.first().is_some_and(|first| first.kind.is_any(words::TERM))

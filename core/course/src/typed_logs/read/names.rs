@@ -1,18 +1,22 @@
 //! Finds the names of servers among the numbers, words and signs of a line.
 
 use super::split::split;
-use super::tokens::{Gap, Kind, Token, WORD_MAX, joined};
+use super::tokens::{Gap, Kind, Token, WORD_MAX, begins_with_count, joined};
 use super::words;
 use crate::typed_logs::SERVERS_MAX;
 
 /// The number of tokens in `S1-S3`.
 const RANGE_LENGTH: usize = 3;
 
-/// Returns a line with one token for each name, mark of an item, and size of the cluster.
+/// Returns a line with one token for each name and each mark of an item.
 ///
 /// For example, `server 1` becomes one name, and `S1-S3` three. Later steps then cannot take their numbers for entries.
 pub(super) fn with_names(plain: &[Token]) -> Vec<Token> {
     let kinds: Vec<&Kind> = plain.iter().map(|token| &token.kind).collect();
+    // `n = 5` counts the servers, and is not the log of one.
+    if matches!(kinds[..], [key, Kind::Label('='), Kind::Number(_)] if key.is_any(&["n"])) {
+        return plain.to_vec();
+    }
     let has_numbered_name =
         kinds.iter().any(|kind| numbered(kind).is_some() || kind.is_in(&[words::SERVER, words::ID]));
     let mut found: Vec<Token> = Vec::new();
@@ -31,7 +35,7 @@ pub(super) fn with_names(plain: &[Token]) -> Vec<Token> {
         }
 
         // The first rule that matches gives the new token, and the number of tokens that it replaces.
-        let mut matched = size(rest).or_else(|| name(rest, &plain[at..])).or_else(|| item(previous, rest));
+        let mut matched = name(rest, &plain[at..]).or_else(|| item(previous, rest));
         // Alone on a line, `node: 1` is a name and a log.
         let is_field = plain[at].column > 1 || kinds.iter().any(|kind| kind.is_any(words::LOG));
         if matched.is_none() && is_field {
@@ -42,9 +46,7 @@ pub(super) fn with_names(plain: &[Token]) -> Vec<Token> {
             && !has_numbered_name
             && matches!(rest, [_, Kind::Label(_), Kind::Open | Kind::Pair { .. }, ..]);
         if matched.is_none() && (begins_sentence(previous) || is_key) {
-            // `ann (leader):` has a name, and `Old leader:` has none.
-            let is_set_apart = plain.get(at + 1).is_some_and(|next| next.gap == Gap::Break);
-            matched = name_at_start(rest, has_numbered_name, is_set_apart);
+            matched = name_at_start(rest, &plain[at..], has_numbered_name);
         }
         let (kind, length) = matched.unwrap_or_else(|| (rest[0].clone(), 1));
         found.push(joined(kind, &plain[at..at + length]));
@@ -53,15 +55,15 @@ pub(super) fn with_names(plain: &[Token]) -> Vec<Token> {
     found
 }
 
-/// Returns the positions of the letters in `a)`, `(a)` and `a.`. Unlike that in `(a):`, they may mark answers as well as
+/// Returns the positions of the marks `a)`, `(a)`, `a.`, `1)` and `1.` Unlike `(a):`, they may mark answers as well as
 /// servers.
-pub(super) fn letters_without_colon(lines: &[Vec<Token>]) -> Vec<(usize, usize)> {
+pub(super) fn marks_without_colon(lines: &[Vec<Token>]) -> Vec<(usize, usize)> {
     let mut positions = Vec::new();
     for line in lines {
         for (at, pair) in line.windows(2).enumerate() {
-            let is_letter = matches!(&pair[0].kind, Kind::Word(word) if word.len() == 1);
+            let is_short = matches!(&pair[0].kind, Kind::Word(text) | Kind::Number(text) if text.len() == 1);
             let has_colon = line.get(at + 2).is_some_and(|next| next.kind.is_label());
-            if is_letter && matches!(pair[1].kind, Kind::Label(')') | Kind::Stop('.')) && !has_colon {
+            if is_short && matches!(pair[1].kind, Kind::Label(')') | Kind::Stop('.')) && !has_colon {
                 positions.push(pair[0].position());
             }
         }
@@ -100,7 +102,9 @@ pub(in crate::typed_logs) fn final_name(name: &str) -> String {
 fn ignorable_length(previous: Option<&Kind>, rest: &[&Kind]) -> Option<usize> {
     let may_begin_log = matches!(previous, None | Some(Kind::Name(_) | Kind::Item(_)));
     match rest {
+        // `- S1`
         [Kind::Dash, Kind::Word(_), ..] => Some(1),
+        // `S1 - 1 1 2`
         [Kind::Dash, next, ..] if may_begin_log && (next.is_number() || **next == Kind::Open) => Some(1),
         // `id: S1`
         [key, Kind::Label(_), name, ..]
@@ -147,39 +151,6 @@ fn range(rest: &[&Kind]) -> Option<Vec<Kind>> {
         .collect()
 }
 
-/// Returns the size of the cluster, and the number of its tokens: `five-node`, `5 node cluster`, `5 servers`, `n = 5`.
-fn size(rest: &[&Kind]) -> Option<(Kind, usize)> {
-    if let Kind::Word(word) = rest[0]
-        && let Some((count, noun)) = word.split_once('-')
-    {
-        if !Kind::Word(noun.to_owned()).is_any(words::SERVER) {
-            return None;
-        }
-        let count = count_of(&Kind::Word(count.to_owned()))?;
-        return Some((Kind::Size(count), 1));
-    }
-    let (count, length) = match rest {
-        [count, noun, next, ..] if noun.is_any(words::SERVER) && next.is_any(&["cluster", "raft"]) => {
-            (count, 2)
-        }
-        [count, noun, ..] if noun.is_any(words::SERVERS) => (count, 2),
-        [noun, Kind::Label(sign), count]
-            if noun.is_any(words::SERVERS) || (noun.is_any(&["n"]) && *sign == '=') =>
-        {
-            (count, 3)
-        }
-        _ => return None,
-    };
-    Some((Kind::Size(count_of(count)?), length))
-}
-
-fn count_of(kind: &Kind) -> Option<usize> {
-    match kind {
-        Kind::Number(digits) => digits.parse().ok(),
-        word => Some(words::NUMBERS.iter().position(|number| word.is_any(&[number]))? + 1),
-    }
-}
-
 /// Returns a name that may stand anywhere in a line, and the number of its tokens: `S1`, `server 1`, `(a)`.
 fn name(rest: &[&Kind], tokens: &[Token]) -> Option<(Kind, usize)> {
     match rest {
@@ -188,17 +159,19 @@ fn name(rest: &[&Kind], tokens: &[Token]) -> Option<(Kind, usize)> {
             // `Q1` is usually a question.
             Some((if name.starts_with('Q') { Kind::Item(name) } else { Kind::Name(name) }, 1))
         }
+        // `Server 1`, `Follower 1:`
         [kind @ Kind::Word(word), Kind::Number(digits), ..]
             if kind.is_any(words::SERVER) || (kind.is_any(words::FOLLOWER) && ends_name(&tokens[2..])) =>
         {
             Some((Kind::Name(name_of(&format!("{}-{digits}", word.to_lowercase()))?), 2))
         }
-
+        // `Node A`
         [noun, Kind::Word(letter), ..]
             if noun.is_in(&[words::SERVER, words::FOLLOWER]) && letter.len() == 1 =>
         {
             Some((Kind::Name(name_of(letter)?), 2))
         }
+        // `a)`, `A:`
         [Kind::Word(word), Kind::Label(_), ..] if word.len() == 1 => Some((Kind::Item(name_of(word)?), 2)),
         _ => None,
     }
@@ -219,7 +192,7 @@ fn id(rest: &[&Kind]) -> Option<(Kind, usize)> {
     Some((Kind::Name(name_of(&name)?), 3))
 }
 
-/// Returns whether what follows `follower 1` shows that the number is not an entry.
+/// Returns whether what follows `follower 1` shows that the number is not an entry: `: 1 1`, `[1, 1]`, `is down`.
 pub(super) fn ends_name(after: &[Token]) -> bool {
     let has_log = after.iter().any(|token| {
         matches!(token.kind, Kind::Label(_) | Kind::Open | Kind::Pair { .. } | Kind::Entry { .. })
@@ -265,9 +238,10 @@ fn item(previous: Option<&Kind>, rest: &[&Kind]) -> Option<(Kind, usize)> {
 /// Returns a name that only the start of a line or a sentence can have: `alice:`, `a`, `leader`, or any word that
 /// only numbers follow. The second result is the number of its tokens.
 ///
-/// `has_numbered_name` is whether the line also has a name such as `S1`, and `is_set_apart` whether a comma or a
-/// parenthesis follows the word.
-fn name_at_start(rest: &[&Kind], has_numbered_name: bool, is_set_apart: bool) -> Option<(Kind, usize)> {
+/// `has_numbered_name` is whether the line also has a name such as `S1`.
+fn name_at_start(rest: &[&Kind], tokens: &[Token], has_numbered_name: bool) -> Option<(Kind, usize)> {
+    // `ann (leader):` has a name, and `Old leader:` has none.
+    let is_set_apart = tokens.get(1).is_some_and(|next| next.gap == Gap::Break);
     // `The leader` is one name of two tokens.
     let has_article = matches!(rest, [the, leader, ..] if the.is_any(&["the"]) && leader.is_any(&["leader"]));
     let start = if has_article { 1 } else { 0 };
@@ -276,10 +250,11 @@ fn name_at_start(rest: &[&Kind], has_numbered_name: bool, is_set_apart: bool) ->
     // Look past the state in `ann (leader): 1 2`, because the tokens after it decide.
     let state = if is_set_apart && !words::is_known(kind) { state_length(after) } else { None };
     let after = &after[state.unwrap_or(0)..];
-    // Some labels only look like names: `Status: 2 behind`, `Cluster 5 servers`.
+    // Some labels only look like names: `Note: 1 2 was first`, `Hint: 2 servers fail`.
     let is_note = kind.is_any(words::STATE) && after.iter().any(|next| next.is_unknown_word());
-    let introduces_size = !after.is_empty() && size(after).is_some();
-    if is_note || introduces_size {
+    let is_count =
+        tokens.get(2..).is_some_and(|said| begins_with_count(said) && said[1].kind.is_unknown_word());
+    if is_note || (is_count && after.first().is_some_and(|next| next.is_label())) {
         return None;
     }
 
@@ -288,10 +263,8 @@ fn name_at_start(rest: &[&Kind], has_numbered_name: bool, is_set_apart: bool) ->
         [Kind::Label(_)] if kind.is_any(&["leader"]) => true,
         // `alice: 1 2`, `bob: same as alice`
         [Kind::Label(_), next, ..] if next.begins_log() || next.is_any(&["same"]) => true,
-        // `a 1 2`, `B is down`
-        [next, ..] if word.len() == 1 => {
-            next.begins_log() || state.is_some() || (word != "I" && next.is_any(&["is", "has", "crashed"]))
-        }
+        // `a 1 2`, `B has 1 2`
+        [next, ..] if word.len() == 1 => next.begins_log() || state.is_some() || next.is_any(&["has"]),
         // `The leader has 1 2`
         _ if kind.is_any(&["leader", "candidate"]) => !has_numbered_name && leads_to_log(after),
         // `alice [1 1 2]`, `alice [1, 2]`
@@ -311,12 +284,13 @@ fn state_length(after_name: &[&Kind]) -> Option<usize> {
     let colon = after_name.iter().position(|kind| **kind == Kind::Label(':'))?;
     let first = after_name[0];
     // In `ann, term: 3`, the colon belongs to the term.
-    let is_state = first.is_in(&[words::LEADER, words::FOLLOWER, words::DOWN])
-        || (first.is_any(words::TERM) && colon > 1);
-    is_state.then_some(colon)
+    if colon == 1 && first.is_any(words::TERM) {
+        return None;
+    }
+    (words::is_known(first) || first.is_any(&["not"])).then_some(colon)
 }
 
-/// Returns whether the rest of a sentence has a log, and the words with which it begins are all known.
+/// Returns whether only known words stand before a log, as in `for term 8  1 1 4`.
 fn leads_to_log(rest: &[&Kind]) -> bool {
     let mut sentence = rest.iter().take_while(|kind| !matches!(kind, Kind::Stop(_)));
     let mut first_words = rest.iter().take_while(|kind| kind.is_word());

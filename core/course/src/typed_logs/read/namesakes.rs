@@ -1,4 +1,4 @@
-//! Decides whether a name in a sentence means a server that has a log under another name, as `Server 1` means `S1`.
+//! Decides whether a name without a log means a server that has a log under another name, as `Server 1` means `S1`.
 
 use super::names::stem_and_number;
 use super::tokens::Kind;
@@ -45,6 +45,6 @@ fn counts_all_servers(stem: &str) -> bool {
     word.is_in(&[words::SERVER, &["replica", "s", "n", "p", "r"]])
 }
 
-pub(super) fn is_letter(name: &str) -> bool {
+fn is_letter(name: &str) -> bool {
     name.starts_with('(')
 }

@@ -5,7 +5,7 @@ use mini_raft_protocol::NodeId;
 use super::facts::checked_term;
 use super::notes::{Choice, Notes};
 use super::tokens::{Gap, Kind, Token};
-use super::{ReadError, WHOLE_LOGS, words};
+use super::{ReadError, WHOLE_LOGS};
 use crate::typed_logs::{ENTRIES_MAX, Server, last};
 
 /// How a text writes its entries.
@@ -59,14 +59,14 @@ impl Notation {
             return Err(list.error("these entries have several numbers. Write only each entry's term"));
         }
         check_runs_of_digits(tokens)?;
-        // Blanks at the end only fill the row of a table.
+        // Blanks at the end, as in `1 _ _`, only fill the row of a table.
         let end = tokens.iter().rposition(|token| token.kind.is_number()).map_or(0, |last| last + 1);
         let tokens = &tokens[..end];
         let has_plain_numbers = tokens.iter().any(|token| matches!(token.kind, Kind::Number(_)));
         let log = &mut server.log;
         let mut next_column = Some(0);
         for (at, token) in tokens.iter().enumerate() {
-            // An entry that stands below a later index than expected leaves a hole.
+            // An entry that stands below a later index than expected leaves a hole: `1   3` below `1 2 3`.
             let column = self.columns.iter().position(|column| *column == token.column);
             if let (Some(column), Some(expected)) = (column, next_column)
                 && column > expected
@@ -87,13 +87,13 @@ impl Notation {
                     return Err(token.error(DIFFERS));
                 }
                 // Skip the dummy entry of term 0 with which many programs begin a log. Only a bracket may stand
-                // before it.
+                // before it: `[{0 <nil>} {1 a}]`.
                 (Kind::Entry { .. } | Kind::Pair { .. }, _)
                     if log.is_empty() && at < 2 && is_sentinel(token) =>
                 {
                     notes.skip(std::slice::from_ref(token))
                 }
-                // One number is the index, so the other is the term.
+                // In `1@2`, one number is the index, so the other is the term.
                 (Kind::Pair { numbers, .. }, Some(position)) => {
                     log.push(entry_term(numbers[1 - position], token)?)
                 }
@@ -239,8 +239,7 @@ fn pairs_are_entries(logs: &[&[&Token]], notes: &mut Notes) -> bool {
         .any(|log| log.first().is_some_and(|first| first.kind == Kind::Open) && entries(log).any(is_pair));
     let is_ambiguous =
         is_nested || rows_of_pairs().next().is_some() || "(<{-".chars().any(|sign| has_list_sign(Some(sign)));
-    let has_legend = legend_puts_index_first(&notes.skipped).is_some();
-    let is_likely = (is_nested || has_legend || has_list_sign(Some('<'))) && !has_list_sign(Some(','));
+    let is_likely = (is_nested || has_list_sign(Some('<'))) && !has_list_sign(Some(','));
     is_ambiguous && notes.choose(Choice::PairIsEntry, is_likely)
 }
 
@@ -248,11 +247,11 @@ fn is_pair_with(token: &Token, sign: Option<char>) -> bool {
     matches!(token.kind, Kind::Pair { list_sign, .. } if list_sign == sign)
 }
 
-/// Decides which number of a pair is the index. It is the one that counts up. If both do, a legend in the text decides,
-/// or else which begins nearer to 1.
+/// Decides which number of a pair is the index. It is the one that counts up, as the second does in
+/// `(1,1) (1,2)`. If both do, as in `(1,2) (2,3)`, it is the one that begins nearer to 1.
 fn index_position(logs: &[&[&Token]], notes: &mut Notes) -> usize {
     let is_likely_first = match (distance_from_one(logs, 0), distance_from_one(logs, 1)) {
-        (Some(first), Some(second)) => legend_puts_index_first(&notes.skipped).unwrap_or(first < second),
+        (Some(first), Some(second)) => first < second,
         (Some(_), None) => true,
         (None, _) => false,
     };
@@ -273,7 +272,7 @@ fn first_index(logs: &[&[&Token]], position: Option<usize>) -> Result<Option<u64
     let Some(first) = real_entries.find_map(|entry| index_of(entry, position)) else { return Ok(None) };
     let are_single = logs.iter().all(|log| entries(log).count() <= 1);
     for log in logs {
-        // A missing entry takes up an index too.
+        // A missing entry takes up an index too: `1@1 _ 3@1`.
         let slots = log
             .iter()
             .filter(|token| token.kind == Kind::Blank || (token.kind.is_number() && !is_sentinel(token)));
@@ -283,7 +282,7 @@ fn first_index(logs: &[&[&Token]], position: Option<usize>) -> Result<Option<u64
             }
             let index = index_of(token, position).ok_or_else(|| token.error(DIFFERS))?;
             let expected = first.saturating_add(offset);
-            // With one entry for each server and an index above 1, the text seems to give only the ends of the logs.
+            // With one entry for each server, as in `S1: (term 3, index 5)`, the text gives only the ends of the logs.
             if are_single && index > 1 {
                 return Err(token.error(WHOLE_LOGS));
             } else if index != expected {
@@ -303,20 +302,6 @@ fn index_of(entry: &Token, position: Option<usize>) -> Option<u64> {
         Kind::Entry { index, .. } => index,
         _ => None,
     }
-}
-
-/// Looks for a legend among the skipped words: `(index, term)` gives true, and `(term, index)` false. `None` without
-/// one.
-pub(super) fn legend_puts_index_first(skipped: &[Token]) -> Option<bool> {
-    for pair in skipped.windows(2) {
-        if pair[0].kind.is_any(words::INDEX) && pair[1].kind.is_any(words::TERM) {
-            return Some(true);
-        }
-        if pair[0].kind.is_any(words::TERM) && pair[1].kind.is_any(words::INDEX) {
-            return Some(false);
-        }
-    }
-    None
 }
 
 /// Splits off a number that brackets set apart from a log, as in `1 1 (2)`, `2 [1 1]` and `[1 1] 2`.
@@ -341,7 +326,7 @@ fn number_apart<'a, 't>(tokens: &'a [&'t Token]) -> Option<(&'t Token, &'a [&'t 
     }
 }
 
-pub(super) fn is_plain_term(token: &Token) -> bool {
+fn is_plain_term(token: &Token) -> bool {
     matches!(token.kind, Kind::Number(_) | Kind::Entry { index: None, .. })
 }
 
@@ -349,7 +334,7 @@ fn begins_list(token: &Token) -> bool {
     matches!(token.kind, Kind::Open | Kind::Pair { list_sign: Some('[' | '('), .. })
 }
 
-/// Many programs keep an entry of term 0 before the first real one.
+/// Many programs keep an entry of term 0 before the first real one: `(0,0) (1,1)`.
 fn is_sentinel(token: &Token) -> bool {
     matches!(token.kind, Kind::Entry { term: 0, index: None | Some(0) } | Kind::Pair { numbers: [0, 0], .. })
 }

@@ -40,14 +40,12 @@ pub enum Choice {
     HashIsComment,
     /// Is `t=1` in `(3, t=1)` a command, and not the term?
     LetterIsCommand,
-    /// Are the servers down that the text only counts?
+    /// Are the servers down that only `5 servers` counts?
     UnlistedAreDown,
     /// Are the numbers in `[1][2][3]` indexes, and no terms?
     NumbersAreIndexes,
     /// Does a first column of 1, 2, 3 number the servers?
     FirstColumnIsServers,
-    /// Do items such as `1. S1 is down` all hold together, rather than each in a case of its own?
-    NumberedItemsAreFacts,
 }
 
 /// A second reading that fits a text, and gives other logs.
@@ -71,6 +69,8 @@ pub(super) struct Notes {
     /// The questions that have come up, each with its likely answer.
     pub(super) choices: Vec<(Choice, bool)>,
     pub(super) skipped: Vec<Token>,
+    /// The lines that have a row, the header of a table, or indexes.
+    pub(super) used_lines: Vec<usize>,
     pub(super) commands: Commands,
     /// Whether an entry says which of its numbers is the term, or stands below its index.
     pub(super) names_terms: bool,

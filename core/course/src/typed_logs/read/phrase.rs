@@ -1,4 +1,4 @@
-//! Matches a phrase as a whole. The same words in another order may say the opposite, or be about another server.
+//! Matches a phrase of a row as a whole. The same words in another order may say the opposite, or be about another server.
 //!
 //! ```text
 //! phrase = [state] [term] [log]
@@ -10,7 +10,7 @@
 //! Only the first part may have a verb: `the leader has` begins a sentence about somebody else.
 
 use super::tokens::{Kind, Token};
-use super::words::{self, ARTICLE, HAS, IS};
+use super::words::{self, HAS, IS};
 
 /// What a phrase says.
 #[derive(Clone, Copy, Default)]
@@ -23,10 +23,9 @@ pub(super) struct Phrase<'t> {
 }
 
 impl<'t> Phrase<'t> {
-    /// Returns what the tokens say, or the one to blame. `follows_name` is whether no other phrase is before them.
-    pub(super) fn read(tokens: &'t [Token], follows_name: bool, has_log: bool) -> Result<Self, &'t Token> {
-        let said: Vec<&Token> =
-            tokens.iter().filter(|token| !is_neutral(&token.kind, follows_name)).collect();
+    /// Returns what the tokens say, or the one to blame.
+    pub(super) fn read(tokens: &'t [Token], has_log: bool) -> Result<Self, &'t Token> {
+        let said: Vec<&Token> = tokens.iter().filter(|token| !is_neutral(&token.kind)).collect();
         let mut parser = Parser { rest: &said, phrase: Phrase::default() };
         parser = parser.state().unwrap_or(parser);
         parser = parser.term().unwrap_or(parser);
@@ -46,12 +45,12 @@ impl<'t> Phrase<'t> {
 
 /// Returns whether a phrase gives a role, a term or whether a server is down, and says nothing else.
 pub(super) fn is_state(tokens: &[Token]) -> bool {
-    Phrase::read(tokens, false, true).is_ok_and(|phrase| phrase.has_state())
+    Phrase::read(tokens, true).is_ok_and(|phrase| phrase.has_state())
 }
 
 /// Returns whether a token can be dropped without changing what the phrase says.
-fn is_neutral(kind: &Kind, follows_name: bool) -> bool {
-    kind.is_label() || kind.is_any(words::NEUTRAL) || (follows_name && kind.is_any(words::EACH))
+fn is_neutral(kind: &Kind) -> bool {
+    kind.is_label() || kind.is_any(words::NEUTRAL)
 }
 
 /// Each rule returns the parser after its part, or `None` if that part does not come next.
@@ -65,19 +64,19 @@ impl<'t> Parser<'_, 't> {
     /// Reads a role, or whether the server is up: `is down`, `is not the leader`, `alive: no`.
     fn state(mut self) -> Option<Self> {
         self.take_word(&[words::STATE]);
-        // `has crashed` and `came back` are states, but `has the leader` does not give a role.
-        let may_be_role = self.take_word(&[IS]) || !self.take_word(&[&["has", "have", "came", "comes"]]);
+        // `has crashed` is a state, but `has the leader` does not give a role.
+        let may_be_role = self.take_word(&[IS]) || !self.take_word(&[HAS]);
         let is_negated = self.take_word(&[&["not"]]);
         self.take_word(&[&["the", "a"]]);
         self.take_word(&[&["new"]]);
         let state = &self.take_token(Kind::is_word)?.kind;
         let is_answered_no = !self.take_word(&[words::YES]) && self.take_word(&[words::NO]);
-        // Two negations cancel each other.
+        // Two negations cancel each other: `not down: no`.
         let holds = is_negated == is_answered_no;
         if state.is_in(&[words::DOWN, words::UP]) {
             self.phrase.is_down = Some(state.is_any(words::DOWN) == holds);
         } else if state.is_any(words::RESTARTED) && holds {
-            // A server that has restarted is a follower, whatever it was before.
+            // A server that has restarted is a follower, even in `(leader, restarted)`.
             self.take_word(&[words::UP]);
             self.phrase.is_down = Some(false);
             self.phrase.is_leader = Some(false);
@@ -96,7 +95,7 @@ impl<'t> Parser<'_, 't> {
     fn term(mut self) -> Option<Self> {
         let follows_state = self.phrase.has_state();
         if !follows_state {
-            self.take_word(&[IS, HAS, &["its", "their"]]);
+            self.take_word(&[IS, HAS]);
         }
         self.take_word(&[words::PREPOSITION]);
         let has_key = self.take_word(&[words::TERM]);
@@ -116,7 +115,7 @@ impl<'t> Parser<'_, 't> {
             return None;
         }
         // These words only lead up to the log. A final `a` is not an article.
-        while self.take_word(&[IS, HAS, ARTICLE, words::LOG, &["of", "with"]])
+        while self.take_word(&[IS, HAS, words::LOG, &["the", "an", "of", "with"]])
             || (self.rest.len() > 1 && self.take_word(&[&["a"]]))
         {}
         if self.take_word(&[words::EMPTY]) {

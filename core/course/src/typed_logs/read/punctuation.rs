@@ -10,7 +10,7 @@ use super::words;
 /// Returns the lines without their *margins*, the marks of a heading, quotation or list before them. Skips those that
 /// are commented out.
 pub(super) fn without_comments(lines: &[Vec<Token>], notes: &mut Notes) -> Vec<Vec<Token>> {
-    // `#` may also mark a heading. It is likely a comment if some logs have it and others do not.
+    // `#` may also mark a heading. It is likely a comment if some logs have it and others do not: `# S2: 1 3`.
     let has_marked_log = lines.iter().any(|line| has_comment_mark(line) && is_named_log(line));
     let has_unmarked_log = lines.iter().any(|line| !has_comment_mark(line) && is_named_log(line));
     let mut kept = Vec::new();
@@ -38,7 +38,7 @@ fn is_named_log(line: &[Token]) -> bool {
 /// Returns a line without the mark of a heading, quotation or list before it.
 pub(super) fn without_margin(line: &[Token]) -> &[Token] {
     let marks = line.iter().take_while(|token| token.is_any_sign_of("#>*•◦▪●+%")).count();
-    // `#` may also be the head of a column.
+    // `#` may also be the head of a column: `#,1,2`.
     if line.get(marks).is_some_and(|next| next.is_any_sign_of(",;\t")) { line } else { &line[marks..] }
 }
 
@@ -146,9 +146,9 @@ pub(super) fn remark(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
             [] => continue,
             // A bare name counts only if the remark begins with it: `Leader (S1)`.
             [only] if numbered(&only.kind).is_some() => tokens[0].kind == only.kind,
+            // `(empty)`
             [only] if only.kind.is_any(words::EMPTY) => true,
-            [name, state @ ..] if numbered(&name.kind).is_some() => is_state(state),
-            [_, noun] if noun.kind.is_any(words::SERVERS) => true,
+            // `(same as S1)`
             [same, _, name] if same.kind.is_any(&["same"]) => numbered(&name.kind).is_some(),
             state => is_state(state),
         };

@@ -35,8 +35,8 @@ pub(super) fn line_without_header(line: &[Token], notes: &mut Notes) -> Result<V
 fn is_row_of_log(sign: char, first: &[Token], rest: &[Vec<Token>]) -> bool {
     let Some(second) = rest.first() else { return false };
     let has_data = is_blank(second) || count_numbers(second) > 0 || second[0].is_any_sign_of("{");
-    // A line without numbers is a title, except for a name with blank cells between bars. After a name such as `S1`,
-    // only a lone comma makes it one.
+    // A line without numbers is a title, as `Logs,,` is, except for a name with blank cells between bars: `bob | |`.
+    // After a name such as `S1`, only a lone comma makes it one.
     let is_title = if Column::of(first) == Some(Column::Server) {
         sign == ',' && matches!(rest, [only] if only.is_empty())
     } else {
@@ -60,7 +60,7 @@ fn read_cells(
     let mut line = if is_named { heading(first, &first[0], notes) } else { interpret(first, notes) };
     let mut cells = rest;
     if sign == '\t' && is_named {
-        // Several tabs after a name most likely only align the logs.
+        // Several tabs after a name, as in `S1\t\t1\t2`, most likely only align the logs.
         let padding = rest.iter().take_while(|cell| cell.is_empty()).count();
         let is_hole = padding > 0 && padding < rest.len() && notes.choose(Choice::SpaceIsHole, false);
         if !is_hole {
@@ -81,7 +81,7 @@ fn read_cells(
                 "it is not clear which column has the log. Write a header, as in Server | Log | Term",
             ));
         }
-        // A phrase must not run on from one cell into the next.
+        // A phrase must not run on from one cell into the next: `term | 3`.
         if let Some(start) = tokens.first_mut() {
             start.gap = Gap::Break;
         }
@@ -110,7 +110,7 @@ pub(super) fn heading(name: &[Token], origin: &Token, notes: &mut Notes) -> Vec<
     line
 }
 
-/// Reads a cell with entries. It cannot hold several logs, so a slash between numbers joins a pair.
+/// Reads a cell with entries. It cannot hold several logs, so a slash between numbers joins a pair: `1/1 1/2`.
 pub(super) fn log_in_cell(cell: &[Token], notes: &mut Notes) -> Vec<Token> {
     let mut cell = cell.to_vec();
     let names_server =

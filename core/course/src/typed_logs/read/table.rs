@@ -71,9 +71,9 @@ impl Table {
         }
         let has_unknown = is_above_server && others.contains(&Column::Other);
         match (delimiter, first) {
-            // Any sentence can be split at single spaces, so each word must be a known head.
+            // Any sentence can be split at single spaces, so each word must be a known head: `Server Term Log`.
             (Delimiter::Spaces(Gap::Space), _) if !self.unknown_heads_are_field_names() => false,
-            // With only logs below it, the lines can be read without their alignment.
+            // Below a header such as `Node  1  2  3`, the lines can be read without their alignment.
             (Delimiter::Spaces(_), _) if !has_facts && !has_unknown => false,
             (_, Column::Names | Column::Indexes | Column::Untitled) => has_logs || has_facts || has_unknown,
             // `Term | 1 | 2` is a log, but `Term | Index` is a header.
@@ -82,7 +82,7 @@ impl Table {
             (_, Column::Other | Column::States | Column::Logs) if self.first_index().is_some() => {
                 has_facts || has_unknown
             }
-            // A title may have a comma too.
+            // A title may have a comma too: `After the crash, the logs`.
             (Delimiter::Sign(','), Column::Other)
                 if self.header.iter().flatten().any(|word| word.kind.is_any(&["the", "a", "and"])) =>
             {
@@ -101,7 +101,7 @@ impl Table {
 
     /// Turns a table with a column for each server into one with a row for each.
     fn transposed(mut self) -> Option<Table> {
-        // A table without a column of indexes gets one, which becomes the new header.
+        // A table without a column of indexes, such as `S1 S2 S3`, gets one, which becomes the new header.
         if matches!(self.columns[0], Column::Server | Column::Flags) {
             for (index, row) in (1..).zip(&mut self.rows) {
                 row.insert(0, vec![self.header[0][0].with(Kind::Number(u64::to_string(&index)))]);
@@ -150,7 +150,7 @@ impl Table {
         let names = self.column_of_names();
         self.columns[names] = Column::Names;
         if let [Column::Names, only @ (Column::Other | Column::Untitled)] = &mut self.columns[..] {
-            // Below a head in another language, rows of numbers can only be logs.
+            // Below a head in another language, as in `Server | Einträge`, rows of numbers can only be logs.
             let mut cells = self.rows.iter().flatten();
             if cells.any(|cell| cell.iter().filter(|token| token.kind.is_number()).count() > 1) {
                 *only = Column::Logs;
@@ -160,12 +160,26 @@ impl Table {
         self.rows.iter().map(|row| self.line_of_server(row, names, notes)).collect()
     }
 
-    /// Refuses a table that gives only the last entry of each log, or perhaps only its length.
+    /// Refuses a table that gives only the last entry of each log (`Server | Last term`), or perhaps only its length
+    /// (`5` below `Entries`).
     fn check_whole_logs(&self) -> Result<(), ReadError> {
         if !self.has_logs()
             && let Some(last) = self.position(Column::LastEntries)
         {
             return Err(self.header[last][0].error(WHOLE_LOGS));
+        }
+        // One pair in each cell below `(term, index)`
+        for (at, head) in self.header.iter().enumerate() {
+            let has_word = |list| head.iter().any(|word| word.kind.is_any(list));
+            let is_one_pair =
+                |row: &Row| cell_at(row, at).iter().filter(|token| token.kind.is_number()).count() == 2;
+            if !self.has_logs()
+                && has_word(words::TERM)
+                && has_word(words::INDEX)
+                && self.rows.iter().all(is_one_pair)
+            {
+                return Err(cell_at(&self.rows[0], at)[0].error(WHOLE_LOGS));
+            }
         }
         if let Some(at) = self.position(Column::Logs)
             && let Some(head) = self.header[at].iter().find(|word| word.kind.is_any(&["entries"]))
@@ -178,7 +192,7 @@ impl Table {
         Ok(())
     }
 
-    /// If no head says where the names are, they are in the first column that the first row fills.
+    /// If no head says where the names are, they are in the first column that the first row fills: `,S1,1,1`.
     fn column_of_names(&self) -> usize {
         let first_filled = self.rows[0].iter().take(self.columns.len()).position(|cell| !cell.is_empty());
         self.position(Column::Names).or(first_filled).unwrap_or(0)
@@ -210,7 +224,8 @@ impl Table {
         }
         let mut line = heading(name, first, notes);
         let mut state = Vec::new();
-        // A log may spill over into further cells, and push the later ones to the right of their heads.
+        // A log may spill over into further cells, and push the later ones to the right of their heads:
+        // `S1,1,1,3,4` below `server,log,term`.
         let logs = self.position(Column::Logs);
         let surplus = row.len().saturating_sub(self.columns.len());
         let mut is_in_log = false;
@@ -227,7 +242,7 @@ impl Table {
                 continue;
             }
             if is_blank(cell) {
-                // Among entries, a blank cell is a missing entry. Elsewhere it means nothing.
+                // Among entries, a blank cell is a missing entry: `S1 | 1 | | 2`. Elsewhere it means nothing.
                 if is_in_log || matches!(column, Column::Entries(_)) {
                     line.push(first.with(Kind::Blank));
                 }
@@ -260,8 +275,9 @@ impl Table {
         Ok(line)
     }
 
-    /// Turns a table with a row for each entry into a line for each server. `indexes` and `terms` are the positions of
-    /// these columns. A row without a name belongs to the same server as the row above it.
+    /// Turns a table with a row for each entry, such as `node,index,term`, into a line for each server. `indexes` and
+    /// `terms` are the positions of these columns.
+    /// A row without a name belongs to the same server as the row above it.
     fn lines_of_entries(
         &self,
         indexes: usize,
@@ -312,7 +328,7 @@ fn split_header(delimiter: Delimiter, lines: &[Vec<Token>]) -> Option<Row> {
         if line.iter().any(|token| token.is_any_sign_of(signs_of_data)) {
             return None;
         }
-        // An indented header has no head for the first column.
+        // An indented header, such as `    1  2  term`, has no head for the first column.
         let below = lines.get(1)?;
         if line[0].column > below[0].end {
             header.insert(0, Vec::new());
@@ -328,7 +344,7 @@ fn split_row(delimiter: Delimiter, header: &Row, line: &[Token]) -> Option<Row> 
     if is_grid(delimiter) && row.len() > 1 {
         return Some(row);
     }
-    // Prose has three words in a row, from its first or second token on.
+    // Prose has three words in a row, from its first or second token on: `Who can win?`
     let is_prose = line
         .windows(3)
         .take(2)
@@ -344,7 +360,7 @@ fn split_row(delimiter: Delimiter, header: &Row, line: &[Token]) -> Option<Row> 
     is_row.then_some(row)
 }
 
-/// Recognises `S1 is down`, `Server 1 is down` and `Server 1 crashes.`, which have too few words to count as prose.
+/// Recognises `S1 is slow` and `Server 1 crashes.`, which end a table although they begin like its rows.
 fn begins_with_clause(line: &[Token]) -> bool {
     let has_full_stop = line.last().is_some_and(|last| last.is_any_sign_of("."));
     let mut start = line.iter().take(3).skip(1).take_while(|token| token.gap == Gap::Space);
@@ -371,7 +387,8 @@ fn cells_of_column(rows: &[Row], at: usize) -> Row {
     rows.iter().map(|row| cell_at(row, at).to_vec()).collect()
 }
 
-/// Reports the parts of a head that do not help to say what its column holds.
+/// Reports the parts of a head that do not help to say what its column holds, such as `oldest first` in
+/// `Log (oldest first)`.
 fn skip_unused_in_head(head: &[Token], column: Column, notes: &mut Notes) {
     if matches!(column, Column::Other | Column::LastEntries | Column::Server) {
         notes.skip(head);
@@ -412,7 +429,7 @@ fn is_command(head: &[Token]) -> bool {
     head.first().is_some_and(|word| word.kind.is_any(words::COMMAND))
 }
 
-/// `None` unless each cell is a head, and the indexes among them count up.
+/// `None` unless each cell is a head, and the indexes among them count up, as in `Server | 1 | 2`.
 fn columns_of(header: &Row) -> Option<Vec<Column>> {
     let columns: Vec<Column> = header.iter().map(|head| Column::of(head)).collect::<Option<_>>()?;
     let counts_up =

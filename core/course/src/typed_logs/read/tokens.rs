@@ -56,7 +56,6 @@ impl Token {
         match &self.kind {
             Kind::Word(text) | Kind::Name(text) | Kind::Number(text) => shortened(text),
             Kind::Label(sign) | Kind::Sign(sign) => sign.to_string(),
-            Kind::Size(size) => format!("{size} servers"),
             _ => "…".to_owned(),
         }
     }
@@ -72,8 +71,6 @@ pub(super) enum Kind {
     Name(String),
     /// The mark of an item in a list, such as `(a)` or `1.`, with the name that it is if the list is one of logs.
     Item(String),
-    /// The size of the cluster, as in `five servers`.
-    Size(usize),
     /// Digits, which may be one term or several.
     Number(String),
     /// Exactly one entry, as in `T12`, `(12, x=3)` or `1:T12`.
@@ -148,6 +145,23 @@ impl Kind {
     pub(super) fn begins_log(&self) -> bool {
         self.is_number() || matches!(self, Kind::Blank | Kind::Dash | Kind::Open) || self.is_any(words::EMPTY)
     }
+}
+
+/// Returns whether the first number belongs to a sentence, as in `3 servers fail`, `3-node cluster` and `2 is down`, and
+/// not to a log, as in `1 x 2`, `1 2b`, `1 leader` and `1 commit=1`.
+pub(super) fn begins_with_count(tokens: &[Token]) -> bool {
+    let [number, word, rest @ ..] = tokens else { return false };
+    let Kind::Word(text) = &word.kind else { return false };
+    let may_be_entry = text.len() == 1 || text.starts_with(char::is_numeric);
+    let is_key = rest.first().is_some_and(|next| next.kind.is_label());
+    let is_role = word.kind.is_in(&[words::LEADER, words::FOLLOWER]);
+    if number.kind.value().is_none() || may_be_entry || is_key || is_role {
+        return false;
+    }
+    // An earlier step has dropped the hyphen.
+    let is_hyphenated =
+        word.column == number.end + 1 && (word.kind.is_unknown_word() || word.kind.is_any(words::SERVER));
+    word.continues_sentence() || is_hyphenated
 }
 
 /// Returns as much of a text as a message quotes.

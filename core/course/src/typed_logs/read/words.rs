@@ -6,9 +6,8 @@ type Words = &'static [&'static str];
 
 /// Words that are the name of a server together with the number after them.
 pub(super) const SERVER: Words = &["server", "node", "peer", "节点", "服务器"];
-/// Words that are the size of the cluster together with a number.
+/// The noun in `5 servers`.
 pub(super) const SERVERS: Words = &["servers", "nodes", "peers", "replicas"];
-pub(super) const NUMBERS: Words = &["one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
 /// Words that several logs may have before them. They are not names.
 pub(super) const FOLLOWER: Words = &["follower", "replica", "跟随者"];
 pub(super) const LEADER: Words = &["leader", "isleader", "is_leader", "领导者"];
@@ -25,7 +24,7 @@ pub(super) const COMMAND: Words = &["command", "commands", "cmd", "value", "valu
 pub(super) const ENTRY_TYPE: Words = &["entry", "logentry"];
 /// Signs that highlight an entry.
 pub(super) const MARKS: &str = "*†✓✔✗✘✅❌★";
-/// Words for an unknown number of servers.
+/// Words for an unknown number of servers. They are not names.
 pub(super) const GROUP: Words = &["followers", "others", "rest", "all", "everyone", "majority", "cluster"];
 /// Words that say that the numbers after them are a log.
 pub(super) const LOG: Words = &["log", "logs", "terms", "entries", "log_terms", "logterms", "日志"];
@@ -47,15 +46,8 @@ pub(super) const INDEX: Words = &[
     "索引",
     "日志索引",
 ];
-/// Words that make the `entry` or `term` after them the last of a log.
-pub(super) const LAST: Words = &["last", "latest", "final", "newest", "recent"];
-/// Other words that say that numbers describe only the end of a log.
-#[rustfmt::skip]
-pub(super) const END_OF_LOG: Words = &[
-    "lastlogterm", "lastlogindex", "lastterm", "lastindex", "last_term", "last_index", "last_log_term",
-    "last_log_index", "length", "lengths",
-];
-/// Other words after which a number is not an entry.
+pub(super) const VOTED_FOR: Words = &["votedfor", "voted_for"];
+/// Other words after which a number is not an entry, as in `commit: 2`. They are not names.
 #[rustfmt::skip]
 pub(super) const NUMBERED: Words = &[
     "question", "exercise", "problem", "task", "part", "quiz", "exam", "lab", "figure", "fig", "section", "page",
@@ -82,50 +74,14 @@ pub(super) const UP: Words = &["up", "alive", "online", "running"];
 pub(super) const RESTARTED: Words =
     &["back", "restarted", "restarts", "rebooted", "reboots", "recovered", "recovers"];
 pub(super) const IS: Words = &["is", "are"];
-pub(super) const HAS: Words = &["has", "have", "contains", "contain", "holds", "hold"];
-pub(super) const ARTICLE: Words = &["the", "an", "its", "their"];
-pub(super) const PRONOUN: Words = &["it", "they", "both"];
+pub(super) const HAS: Words = &["has", "have"];
 pub(super) const PREPOSITION: Words = &["with", "in", "of", "for", "at"];
-pub(super) const EACH: Words = &["both", "each", "all"];
-/// Words that change no fact, wherever they stand in a phrase.
-#[rustfmt::skip]
-pub(super) const NEUTRAL: Words = &[
-    "and", "but", "while", "whereas", "also", "only", "just", "then", "now", "still", "again", "later", "current",
-    "currently", "suppose", "assume", "consider", "that",
-];
-/// Words that do not state a fact by themselves.
-pub(super) const FILLER: &[Words] =
-    &[IS, HAS, ARTICLE, PREPOSITION, EACH, NEUTRAL, &["came", "comes", "same", "new"]];
-/// Words that reverse what a sentence says about the name after them.
-pub(super) const EXCEPT: Words = &["except", "besides", "unless", "neither", "not", "than"];
-/// Words with which a question or a task begins.
-#[rustfmt::skip]
-pub(super) const ASKING: Words = &[
-    "can", "could", "will", "would", "who", "which", "what", "why", "how", "explain", "describe", "justify", "show",
-];
-/// Further words with which a task begins. Unlike [`ASKING`], they may also begin a field such as `state: down`.
-pub(super) const TASK: Words =
-    &["name", "list", "give", "state", "say", "find", "determine", "identify", "draw", "choose", "select"];
+/// Words that change nothing in a remark, as in `(current leader)` and `(crashed, now up)`.
+pub(super) const NEUTRAL: Words = &["and", "then", "now", "still", "current", "currently"];
+/// Words that say nothing by themselves, as in the head `Term of each entry`.
+pub(super) const FILLER: &[Words] = &[IS, HAS, PREPOSITION, NEUTRAL, &["the", "each", "same", "new"]];
 /// What an exam gives for an answer.
 pub(super) const POINTS: Words = &["point", "points", "pt", "pts", "mark", "marks"];
-/// Words with which a case of a question begins.
-pub(super) const SUPPOSING: Words = &["suppose", "assume", "imagine", "if"];
-/// Words that are the mark of an item together with a number or a letter.
-pub(super) const PART: Words = &[
-    "part",
-    "case",
-    "scenario",
-    "situation",
-    "option",
-    "statement",
-    "question",
-    "problem",
-    "exercise",
-    "task",
-];
-/// Words that say that a question has several cases.
-pub(super) const CASES: Words =
-    &["cases", "scenarios", "situations", "options", "statements", "separately", "independently"];
 
 /// Returns whether a word can be part of a fact about a server.
 pub(super) fn is_known(kind: &Kind) -> bool {

@@ -1,9 +1,9 @@
-//! Whole exam questions are read as their writers mean them, or refused at the line that is in doubt.
+//! The logs of exam questions are read as their writers mean them, or refused at the line that is in doubt.
 
 use super::*;
 
 #[test]
-fn a_sentence_adds_no_server_that_may_have_a_log_already() {
+fn a_fixed_form_adds_no_server_that_may_have_a_log_already() {
     check(include_str!("exams/names.txt"));
 }
 
@@ -18,28 +18,8 @@ fn last_entries_are_not_taken_for_whole_logs() {
 }
 
 #[test]
-fn states_in_the_items_of_a_question_are_not_facts() {
-    check(include_str!("exams/items.txt"));
-}
-
-#[test]
 fn a_pair_in_parentheses_is_refused_like_one_in_angle_brackets() {
     assert_eq!(TypedLogs::read("S1: (4,6)\nS2: (3,8)"), TypedLogs::read("S1: <4,6>\nS2: <3,8>"));
-}
-
-#[test]
-fn skipped_items_are_quoted() {
-    let items = ["a) S1 crashes. Who wins?", "b) S2 is the leader."];
-    let reading = TypedLogs::read(&format!("S1: 1 2\nS2: 1\n{}", items.join("\n"))).expect("it has logs");
-    let quoted: Vec<&str> = reading.skipped.iter().map(|part| part.text.as_str()).collect();
-    assert_eq!(quoted, items);
-}
-
-#[test]
-fn numbered_facts_can_be_read_as_separate_questions() {
-    let reading = TypedLogs::read("S1: 1 2\nS2: 1\n1. S1 is the leader\n2. S2 is down").expect("it has logs");
-    let offers: Vec<&str> = reading.ambiguities.iter().map(|other| other.other_text.as_str()).collect();
-    assert_eq!(offers, ["S1: 1 2\nS2: 1\n"]);
 }
 
 #[test]
@@ -84,7 +64,7 @@ fn an_edited_text_keeps_its_commands_and_its_indexes() {
 
 fn check(file: &str) {
     let cases: Vec<&str> = file.split("\n=== ").skip(1).collect();
-    assert!(cases.len() > 10);
+    assert!(cases.len() > 5);
     let mut wrong = String::new();
     for case in cases {
         let (expected, text) = case.split_once('\n').expect("a text follows its result");

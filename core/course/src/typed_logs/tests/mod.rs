@@ -5,6 +5,7 @@ mod forms;
 mod questions;
 mod random;
 mod reading;
+mod sentences;
 mod styles;
 
 use mini_raft_sim::checked_run::Run;

@@ -22,6 +22,8 @@ pub enum Change {
     RemoveLast,
     /// Crashes or restarts the server.
     ToggleDown,
+    /// Makes the server a leader, or takes that back.
+    ToggleLeader,
     /// Gives an entry the next term. After the highest, it gets the term of the entry before it.
     Raise {
         /// The position of the entry, from 0.
@@ -55,6 +57,7 @@ impl Edit {
                 change.apply(logs.servers.get_mut(position)?, highest.clamp(CLICKED_TERM_MAX, TERM_MAX))?;
             }
         }
+        logs.name_unnamed();
         (logs != *before).then(|| reading.text_for(&logs))
     }
 }
@@ -69,6 +72,13 @@ impl Change {
             Change::Append => log.push(log.last().copied().unwrap_or(1)),
             Change::RemoveLast => log.truncate(log.len().saturating_sub(1)),
             Change::ToggleDown => server.is_down = !server.is_down,
+            Change::ToggleLeader => {
+                server.is_leader = !server.leads();
+                // A server that is called `leader` would still lead by its name.
+                if server.leads() && !server.is_leader {
+                    server.name.clear();
+                }
+            }
             Change::Raise { column } => {
                 let lowest = log.get(..column)?.last().map_or(1, |term| *term.max(&1));
                 let term = log.get_mut(column)?;
@@ -114,6 +124,18 @@ mod tests {
             (Edit::Servers(4), "S3: 1:x=3\n", "S3: 1:x=3\nS4: empty\n"),
         ] {
             assert_eq!(edit.applied_to(text), Some(text.replace(before, after)), "{edit:?}");
+        }
+    }
+
+    #[test]
+    fn one_click_makes_a_leader_or_takes_that_back() {
+        let toggle = Edit::Server(0, Change::ToggleLeader);
+        for (before, after) in [
+            ("S1: 2\nS2: 2\nS1 wins.", "S1: 2 (leader)\nS2: 2\n"),
+            ("S1: 2 (leader, term 3)", "S1: 2 (term 3)\n"),
+            ("leader: 2\nS1: 2", "S2: 2\nS1: 2\n"),
+        ] {
+            assert_eq!(toggle.applied_to(before).as_deref(), Some(after));
         }
     }
 

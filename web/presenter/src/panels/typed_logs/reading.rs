@@ -74,10 +74,6 @@ fn wording(choice: Choice, answer: bool) -> (&'static str, &'static str) {
             ("The first column is read as the numbers of the servers.", "the numbers of the servers")
         }
         (Choice::FirstColumnIsServers, false) => ("The first column is read as entries.", "entries"),
-        (Choice::NumberedItemsAreFacts, true) => ("The numbered items are read as facts.", "facts"),
-        (Choice::NumberedItemsAreFacts, false) => {
-            ("The numbered items are read as separate questions.", "separate questions")
-        }
         (Choice::UnlistedAreDown, true) => {
             ("Servers without a log are read as empty and down.", "empty and down")
         }

@@ -17,7 +17,7 @@ use crate::phrase;
 use crate::text::{count, listed, sentences, vote};
 
 /// The label of the field.
-pub const HOW: &str = "Write a line for each server, with the term of each entry. Or paste a question.";
+pub const HOW: &str = "Write a line for each server, with the term of each entry. Or paste a table.";
 
 /// The notice for a history that the simulator has not followed.
 pub const NOT_PLAYABLE: Phrase = phrase!("The simulator could not play this. That is a bug in Mini-Raft.");
@@ -30,7 +30,7 @@ pub const EXAMPLES: [(&str, &str); 3] = [
          (d) 1 1 1 4 4 5 5 6 6 6 7 7\n(e) 1 1 1 4 4 4 4\n(f) 1 1 1 2 2 2 3 3 3 3 3\n",
     ),
     ("Figure 8", "S1: 1 2 4\nS2: 1 2\nS3: 1 2\nS4: 1\nS5: 1 3\n"),
-    ("Impossible logs", "S1 has 1 2, S2 has 1 3, and S3 has 1 4.\n"),
+    ("Impossible logs", "S1: 1 2\nS2: 1 3\nS3: 1 4\n"),
 ];
 
 /// Names the commands that the history cannot keep, apart from those that are `told` already.
@@ -70,15 +70,6 @@ pub(super) fn grid_note(first_index: Option<u64>) -> String {
     match first_index.filter(|first| *first != 1) {
         Some(first) => format!("Your index {first} is index 1 here. Click an entry to raise its term."),
         None => "Click an entry to raise its term.".to_owned(),
-    }
-}
-
-pub(super) fn role_and_term(server: &Server) -> String {
-    match (server.is_leader, server.term) {
-        (true, Some(term)) => format!("leads term {term}"),
-        (true, None) => "leader".to_owned(),
-        (false, Some(term)) => format!("in term {term}"),
-        (false, None) => String::new(),
     }
 }
 

@@ -6,6 +6,7 @@ use mini_raft_course::typed_logs::{
 };
 use mini_raft_course::what_if::ballot::Ballot;
 
+use super::assumptions;
 use super::reading::{ReadingNote, notes};
 use super::strings::{self, Names};
 use crate::graphics::entry::{EntryView, Mark};
@@ -22,6 +23,10 @@ pub struct TypedView {
     pub reading: Vec<ReadingNote>,
     /// A row for each server.
     pub rows: Vec<RowView>,
+    /// The size of the cluster and the states that the answers assume.
+    pub assumed: String,
+    /// Which lines the answers ignore. Empty if they use the whole text.
+    pub unused: String,
     /// Whether the logs can come about.
     pub verdict: VerdictView,
     /// How a run from these logs differs from the text. Empty if it does not.
@@ -41,10 +46,12 @@ pub struct TypedView {
 pub struct RowView {
     pub name: String,
     pub cells: Vec<CellView>,
-    /// Its role and current term in words, if the text has them.
+    /// Its current term in words, if the text has it.
     pub term: String,
     /// Whether the server is down.
     pub is_down: bool,
+    /// Whether the text calls it a leader, if only by its name.
+    pub leads: bool,
 }
 
 /// An entry.
@@ -124,6 +131,8 @@ pub fn typed_view(text: &str) -> Result<TypedView, String> {
         note: strings::grid_note(reading.first_index),
         reading: notes(&reading),
         rows: rows(logs, &existence, outlook.as_ref()),
+        assumed: assumptions::cluster(&logs.servers),
+        unused: assumptions::unused(&reading),
         verdict: verdict(&existence, names),
         link: logs.to_link(),
         ..TypedView::default()
@@ -206,8 +215,9 @@ fn rows(logs: &TypedLogs, existence: &Existence, outlook: Option<&Outlook>) -> V
         rows.push(RowView {
             name: server.name.clone(),
             cells,
-            term: strings::role_and_term(server),
+            term: server.term.map(|term| format!("in term {term}")).unwrap_or_default(),
             is_down: server.is_down,
+            leads: server.leads(),
         });
     }
     rows
