@@ -20,8 +20,9 @@ pub(super) fn cluster(servers: &[Server]) -> String {
     let leaders = names(Server::leads);
     let leading = match &leaders[..] {
         [] => "no leader given".to_owned(),
-        [only] => format!("{only} leads"),
-        _ => format!("{} lead", listed(leaders)),
+        [only] if only.eq_ignore_ascii_case("leader") => "one leader given".to_owned(),
+        [only] => format!("{only} given as the leader"),
+        _ => format!("{} given as leaders", listed(leaders)),
     };
     let mut parts = vec![size, running, leading];
     for server in servers {
@@ -63,10 +64,10 @@ mod tests {
         for (text, assumed) in [
             ("1 2", "1 server, running, no leader given."),
             ("S1: 2\nS2: 2\nS3: 2\nS2 fails.", "3 servers, all running, no leader given."),
-            ("ann: 2\nbob: 2 (down)\nann is the leader", "2 servers, bob is down, ann leads."),
+            ("ann: 2\nbob: 2 (down)\nann is the leader", "2 servers, bob is down, ann given as the leader."),
             ("S1: 2 (term 7)\n3 servers", "3 servers, S2 and S3 are down, no leader given, S1 is in term 7."),
-            ("2 (leader)/2 3 (leader)", "2 servers, all running, S1 and S2 lead."),
-            ("Leader: 2\nS2: 2", "2 servers, all running, Leader leads."),
+            ("2 (leader)/2 3 (leader)", "2 servers, all running, S1 and S2 given as leaders."),
+            ("Leader: 2\nS2: 2", "2 servers, all running, one leader given."),
         ] {
             assert_eq!(typed_view(text).expect(text).assumed, assumed);
         }

@@ -6,7 +6,7 @@ use mini_raft_core::raft::{EntryId, NodeId, Term};
 use mini_raft_core::sim::InitialError;
 use mini_raft_course::typed_logs::{
     BrokenRule, CommandConflict, Election, Existence, Fate, LeaderConflict, LostCommand, LostElection,
-    Outlook, STEPS_MAX, Server, Threat, TypedLogs,
+    Outlook, STEPS_MAX, Threat, TypedLogs,
 };
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
 use mini_raft_course::what_if::repair::Back;
