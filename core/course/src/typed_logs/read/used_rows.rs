@@ -12,18 +12,19 @@ pub(super) fn used_rows<'r, 't>(
     notes: &mut Notes,
 ) -> Vec<&'r ServerRow<'t>> {
     let mut used = Vec::new();
-    let mut unlisted_logs = 0;
+    let mut logs_above = 0;
     for row in rows {
         let is_in_list = row.mark.is_some_and(|mark| list_marks.contains(&mark.position()));
         // Below `S1: 1` and `S2: 1`, the line `a) 1 1 2` is an answer to choose from. A single log above it is not a
         // cluster: Figure 7 has the leader there.
-        let is_answer = is_in_list && unlisted_logs > 1;
+        let is_answer = is_in_list && logs_above > 1;
         if is_answer || (!row.has_log() && (has_log_elsewhere(row, rows) || is_mere_mark(row, rows))) {
             notes.skipped.extend(row.tokens.iter().copied().chain(row.mark).cloned());
             continue;
         }
-        if row.has_log() && !is_in_list {
-            unlisted_logs += 1;
+        // Below `A: 1` and `B: 1`, `(c) 1` continues the series.
+        if row.has_log() && !is_in_list && kind_of_mark(row) != Some('(') {
+            logs_above += 1;
         }
         // The `1.` in `1. S1: 1 2`
         if let Some(mark) = row.mark

@@ -22,6 +22,7 @@ const UNDERSTOOD: &[(&str, &str)] = &[
     ("node-0 - node-1: 1", "node-0=1/node-1=1"),
     ("S1: 1 1 2\nS2: same as S1\nS3: 1", "1,1,2/1,1,2/1"),
     ("S1: 1 2\nS2 = S1\nS3 has the same log as S2 and is down", "1,2/1,2/1,2,down"),
+    ("A: 2\nB: 2\n(c) 2 3", "A=2/B=2/c=2,3"),
     ("(a) 1 2\n(b) same as (a)", "a=1,2/b=1,2"),
     ("S1: T1 T1 T2\nS2: T1 T1\nS3: T1", "1,1,2/1,1/1"),
     ("t12\nt1", "12/1"),
