@@ -282,7 +282,8 @@ fn first_index(logs: &[&[&Token]], position: Option<usize>) -> Result<Option<u64
             }
             let index = index_of(token, position).ok_or_else(|| token.error(DIFFERS))?;
             let expected = first.saturating_add(offset);
-            // With one entry for each server, as in `S1: (term 3, index 5)`, the text gives only the ends of the logs.
+            // With one entry for each server, as in `S1: (term 3, index 5)`, the text gives only the ends of
+            // the logs.
             if are_single && index > 1 {
                 return Err(token.error(WHOLE_LOGS));
             } else if index != expected {

@@ -1,4 +1,5 @@
-//! Matches a phrase of a row as a whole. The same words in another order may say the opposite, or be about another server.
+//! Matches a phrase of a row as a whole. The same words in another order may say the opposite, or be about
+//! another server.
 //!
 //! ```text
 //! phrase = [state] [term] [log]
