@@ -12,7 +12,7 @@ use mini_raft_sim::scenario::{Scenario, Step};
 use mini_raft_sim::servers::{log_of, running};
 use mini_raft_sim::swarm;
 
-use crate::lesson::guide::Guide;
+use crate::lesson::guide::{About, Guide};
 use crate::lesson::{Lesson, Mark, Prediction, Question, StartingPoint};
 use crate::what_if::ballot::ballot;
 use crate::what_if::risk::{Risk, risk};
@@ -245,10 +245,11 @@ fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, as
         Question::CouldBeLost(_) => (translatable!("What can still be lost?"), MAJORITY),
         _ => (translatable!("What does a crash take away?"), DISK),
     };
-    let question_about = match answer {
+    let names = match answer {
         Question::CouldBeLost(node) | Question::Forgotten(node) => Some(vec![node.to_string()]),
         _ => None,
     };
+    let question_about = About { names, ..About::default() };
     let because = because.to_owned();
     let (words, node) = ask;
     let ask = node.map_or_else(|| words.to_owned(), |node| words.replace("{node}", &node.to_string()));

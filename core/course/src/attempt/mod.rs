@@ -25,7 +25,7 @@ pub use self::out_of_reach::Obstacle;
 pub use self::pages::{Page, pages};
 use crate::answer::{AnswerPart, is_same_answer};
 use crate::lesson::Lesson;
-use crate::lesson::guide::{CardPage, Select};
+use crate::lesson::guide::{About, CardPage, Select};
 use crate::parts::{Part, Parts};
 use crate::progress::LessonProgress;
 use crate::reason::Reason;
@@ -71,7 +71,7 @@ pub struct AttemptState {
     /// The page within the step, counted from 0.
     page: usize,
     /// Whether the button of this page has selected what the page is about.
-    has_selected: bool,
+    pub has_selected: bool,
     run_of: RunOf,
 }
 
@@ -221,13 +221,18 @@ impl Attempt {
 
     /// The names of the servers and clients that the current page is about. `None` if the lesson does not say.
     pub fn subject(&self) -> Option<&[String]> {
+        self.about()?.names.as_deref()
+    }
+
+    /// What the current page is about.
+    pub fn about(&self) -> Option<&About> {
         let guide = &self.lesson.guide;
         match self.page() {
-            Page::Card(page) => guide.cards[page].about.as_deref(),
-            Page::Question => guide.question_about.as_deref(),
-            Page::Answer => guide.answer_about.as_deref(),
-            Page::Task(task) => guide.tasks_about.get(task).map(Vec::as_slice),
-            Page::Idea => guide.idea_about.as_deref(),
+            Page::Card(page) => Some(&guide.cards[page].about),
+            Page::Question => Some(&guide.question_about),
+            Page::Answer => Some(&guide.answer_about),
+            Page::Task(task) => guide.tasks_about.get(task),
+            Page::Idea => Some(&guide.idea_about),
         }
     }
 

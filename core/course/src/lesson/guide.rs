@@ -5,6 +5,7 @@ use mini_raft_protocol::{Index, NodeId};
 use mini_raft_sim::scenario::{Check, Step};
 
 use super::StartingPoint;
+pub use super::about::{About, NamedEntries};
 use crate::parts::Parts;
 use crate::reason::Reason;
 use crate::sites::Site;
@@ -27,14 +28,14 @@ pub struct Guide {
     pub all_back: bool,
     /// If the question is not in a file: its words with `{node}` in place of a server, and that server.
     pub ask_template: Option<(&'static str, NodeId)>,
-    /// The servers and clients that the page of the question is about, if the lesson says so.
-    pub question_about: Option<Vec<String>>,
+    /// What the page of the question is about.
+    pub question_about: About,
     /// The same for the page of the answer.
-    pub answer_about: Option<Vec<String>>,
+    pub answer_about: About,
     /// The same for the last page.
-    pub idea_about: Option<Vec<String>>,
-    /// The same for each task. It is never unknown: what happened just before a task began is not its subject.
-    pub tasks_about: Vec<Vec<String>>,
+    pub idea_about: About,
+    /// The same for each task. Its names are never unknown: what happened just before a task began is not its subject.
+    pub tasks_about: Vec<About>,
     /// The picture on the page of the answer.
     pub answer_shows: Option<Reason>,
     /// The picture of each task.
@@ -58,8 +59,8 @@ pub struct CardPage {
     pub scene: Option<usize>,
     /// What the student reads. An empty line begins a paragraph, and `**term**` is bold.
     pub say: String,
-    /// The servers and clients that the text is about, if the lesson says so.
-    pub about: Option<Vec<String>>,
+    /// What the text is about.
+    pub about: About,
     /// The picture that shows why it happens.
     pub shows: Option<Reason>,
     /// The button plays the run until this is true.

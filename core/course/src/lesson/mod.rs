@@ -6,6 +6,7 @@
 //!
 //! A [`Sheet`] has questions between two lessons. Each is a lesson that consists of nothing but its question.
 
+mod about;
 mod decides;
 #[doc(hidden)] // For the page only; not promised.
 pub mod guide;

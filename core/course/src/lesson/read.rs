@@ -8,8 +8,8 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_sim::scenario::{self, Check, EventLike, Mistakes, Step, limits};
 use mini_raft_sim::scenario_reader::{self, Action, Bounds, Field, Object, condition, steps};
 
-use super::guide::{CardPage, Guide, Introduced};
-use super::read_guide::{about, first_server, flag, guide, hidden, introduced};
+use super::guide::{About, CardPage, Guide, Introduced};
+use super::read_guide::{flag, guide, hidden, introduced};
 use super::{Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Sheet, StartingPoint, Task};
 use crate::attempt::checklist::requirements;
 use crate::moves::by_hand;
@@ -45,7 +45,7 @@ struct GuidedTask {
     task: Task,
     introduced: Introduced,
     part_names: Texts,
-    about: Vec<String>,
+    about: About,
     shows: Option<Reason>,
     only_small_moves: bool,
     sites: Option<Vec<Site>>,
@@ -138,7 +138,7 @@ fn read_lesson(object: &Object<'_>) -> Option<Lesson> {
         guide.tasks_sites.push(guided.sites);
     }
     let idea = idea?;
-    guide.idea_about = first_server(&idea);
+    guide.idea_about = About::first_server_in(&idea);
     Some(Lesson {
         title: title?,
         idea,
@@ -209,11 +209,11 @@ fn asked(object: &Object<'_>, before: usize, bounds: &Bounds, guide: &mut Guide)
     let ask = sentence(&object.required("ask"));
     let answer = question(&object.required("answer"), bounds, guide);
     let because = sentence(&object.optional("because")).unwrap_or_default();
-    guide.question_about = about(object.given("ask_about"), ask.as_deref(), bounds);
+    guide.question_about = About::read(object.given("ask_about"), ask.as_deref().unwrap_or_default(), bounds);
     // Servers that are the answer stand out rather than one that the reason mentions.
     let asks_for_servers = matches!(answer, Some(Question::Nodes(_) | Question::CouldWin(_)));
-    let reason = if asks_for_servers { None } else { Some(because.as_str()) };
-    guide.answer_about = about(object.given("about"), reason, bounds);
+    let reason = if asks_for_servers { "" } else { because.as_str() };
+    guide.answer_about = About::read(object.given("about"), reason, bounds);
     guide.answer_shows = Reason::read(object);
     Some(Prediction { before, ask: ask?, answer: answer?, because })
 }
@@ -293,7 +293,8 @@ fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<GuidedTask> {
     let wrong = object.required("wrong").one_or_more(TASKS, |field| Some(steps(field, &bounds)));
     let introduced = introduced(&object);
     let sites = if own_start.is_some() { Some(sites::read(&object, bounds.nodes)) } else { None };
-    let about = about(object.given("about"), say.as_deref(), &bounds).unwrap_or_default();
+    let mut about = About::read(object.given("about"), say.as_deref().unwrap_or_default(), &bounds);
+    about.names.get_or_insert_default();
     let shows = Reason::read(&object);
     let part_names =
         object.given("parts").and_then(|field| part_names(&field, when.as_ref()?)).unwrap_or_default();

@@ -1,10 +1,10 @@
 //! From the JSON of the cards to their pages.
 
-use mini_raft_protocol::{Index, NodeId};
+use mini_raft_protocol::Index;
 use mini_raft_sim::scenario::limits::LABEL_CHARS;
 use mini_raft_sim::scenario_reader::{Bounds, Field, Object, condition, steps};
 
-use super::guide::{CardPage, Guide, Introduced, Scene, Select};
+use super::guide::{About, CardPage, Guide, Introduced, Scene, Select};
 use super::read::{bounds, node, sentence, start};
 use crate::parts::{Part, Parts};
 use crate::reason::Reason;
@@ -16,8 +16,6 @@ const CARDS: usize = 12;
 const FURTHER_PAGES: usize = 9;
 /// The most names in `introduces` or `hides`.
 const NAMES: usize = 32;
-/// The most names in `about`.
-const SUBJECTS: usize = 2;
 /// The longest `button`, in characters.
 const BUTTON_CHARS: usize = 120;
 
@@ -60,27 +58,6 @@ pub(super) fn introduced(object: &Object<'_>) -> Introduced {
         }
     }
     introduced
-}
-
-/// Reads whom a page is about: those in this field, or without it the first server in its text.
-pub(super) fn about(field: Option<Field<'_>>, text: Option<&str>, bounds: &Bounds) -> Option<Vec<String>> {
-    match field {
-        Some(field) => field.list(SUBJECTS)?.iter().map(|name| server_or_client(name, bounds)).collect(),
-        None => first_server(text?),
-    }
-}
-
-fn server_or_client(field: &Field<'_>, bounds: &Bounds) -> Option<String> {
-    let name = field.words(1..=LABEL_CHARS)?;
-    if name.starts_with("node-") { Some(node(field, bounds)?.to_string()) } else { Some(name.to_owned()) }
-}
-
-/// Returns the first name of a server in a text, as a list.
-pub(super) fn first_server(text: &str) -> Option<Vec<String>> {
-    let mut words = text.split(|character: char| !character.is_ascii_alphanumeric() && character != '-');
-    words
-        .find(|word| word.starts_with("node-") && word.parse::<NodeId>().is_ok())
-        .map(|name| vec![name.to_owned()])
 }
 
 /// Reads a field that is false by default.
@@ -145,7 +122,7 @@ fn page(object: &Object<'_>, run: &PageRun) -> Option<CardPage> {
     if select.is_some() {
         introduces.parts = introduces.parts.with(Part::Inspector);
     }
-    let about = about(object.given("about"), say.as_deref(), bounds);
+    let about = About::read(object.given("about"), say.as_deref().unwrap_or_default(), bounds);
     let shows = Reason::read(object);
     let reveals = flag(&object.optional("reveals"));
     Some(CardPage {

@@ -100,6 +100,67 @@ fn mistakes_that_show_only_in_a_run_are_reported_with_their_paths() {
     assert_eq!(paths(&lesson), ["until_ms", "tasks[0].until_ms"]);
 }
 
+#[test]
+fn a_mistake_in_about_is_reported_with_its_path() {
+    for (about, expected) in [
+        (r#"[3]"#, r#"[0]: expected a server, a client, or an object with "entries""#),
+        (r#"["node-0", "node-1", "you"]"#, ": 3 servers or clients, at most 2 are allowed"),
+        (r#"["you", { "node": "node-0" }]"#, r#"[1]: missing field "entries""#),
+        (r#"[{ "node": "node-9", "entries": [1] }]"#, "[0].node: expected a node by its id"),
+        (r#"[{ "entries": [] }]"#, "[0].entries: must not be empty"),
+        (r#"[{ "entries": [1, 0] }]"#, "[0].entries[1]: expected a whole number from 1"),
+        (r#"[{ "entries": [1], "term": 1 }]"#, "[0].term: unknown field"),
+    ] {
+        let found = mistakes(r#""Play.","#, &format!(r#""Play.", "about": {about},"#));
+        assert!(found.starts_with(&format!("cards[1].about{expected}")), "{about}: {found}");
+    }
+}
+
+/// The first entry appears with the first leader, and at first only in its log.
+#[test]
+fn a_named_entry_must_be_in_its_log_when_its_screen_opens() {
+    let verify = |after: &str, field: &str| {
+        assert!(RIGHT.contains(after), "{after}");
+        let text = RIGHT.replacen(after, &format!("{after} {field},"), 1);
+        Lesson::from_json(&text).expect(field).verify().map_err(|mistakes| mistakes.to_string())
+    };
+    assert_eq!(verify(r#""It has won.","#, r#""about": [{ "entries": [1] }]"#), Ok(()));
+    for (after, field, expected) in [
+        (
+            r#""It has won.","#,
+            r#""about": ["node-0", { "entries": [1, 2] }]"#,
+            "cards[2].about[1].entries[1]: no log has an entry 2",
+        ),
+        (
+            r#""It has won.","#,
+            r#""then": [{ "say": "Look.", "about": [{ "node": "node-4", "entries": [1] }] }]"#,
+            "cards[2].then[0].about[0].entries[0]: the log of node-4 has no entry 1",
+        ),
+        (
+            r#""Who?","#,
+            r#""ask_about": [{ "entries": [1] }]"#,
+            "prediction.ask_about[0].entries[0]: no log has an entry 1",
+        ),
+        (
+            r#""Let node-3 lead.","#,
+            r#""about": [{ "entries": [1] }]"#,
+            "tasks[0].about[0].entries[0]: no log has an entry 1",
+        ),
+    ] {
+        assert_eq!(verify(after, field), Err(format!("{expected} when this screen opens")));
+    }
+}
+
+#[test]
+fn the_course_names_only_entries_that_its_screens_show() {
+    let questions = sheets().into_iter().flat_map(|(_, sheet)| sheet.questions).map(|(_, lesson)| lesson);
+    for lesson in library().iter().map(BuiltinLesson::lesson).chain(questions) {
+        let mut mistakes = Mistakes::default();
+        lesson.verify_named_entries(&mut mistakes);
+        assert!(mistakes.0.is_empty(), "{}: {mistakes}", lesson.title);
+    }
+}
+
 /// Asks which entries of node-0 can be lost, in a scenario of three nodes with these further fields.
 fn about_losses(fields: &str) -> Lesson {
     let scenario = format!(r#"{{ "version": 1, "nodes": 3, "until_ms": 500, {fields} }}"#);

@@ -5,13 +5,16 @@ use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::scenario::{Check, Mistakes, Step};
 
 use super::{Lesson, Question, StartingPoint};
+use crate::attempt::{Attempt, Page};
+use crate::progress::LessonProgress;
 use crate::trial::EVENTS_MAX;
 
 impl Lesson {
     /// Plays the lesson and the solutions of its tasks.
     ///
     /// # Errors
-    /// Names each run that is too long, each solution that misses its goal, and a prediction without a right answer.
+    /// Names each run that is too long, each solution that misses its goal, a prediction without a right answer,
+    /// and each entry in `about` that its screen does not show.
     pub fn verify(&self) -> Result<(), Mistakes> {
         let mut mistakes = Mistakes::default();
         let too_long = format!("more than {EVENTS_MAX} events happen until then");
@@ -36,7 +39,33 @@ impl Lesson {
                 }
             }
         }
+        // This plays the runs without a limit, so none may be too long.
+        if mistakes.0.is_empty() {
+            self.verify_named_entries(&mut mistakes);
+        }
         if mistakes.0.is_empty() { Ok(()) } else { Err(mistakes) }
+    }
+
+    /// Adds a mistake for each entry in `about` that is not in its log when the page opens.
+    pub(super) fn verify_named_entries(&self, mistakes: &mut Mistakes) {
+        let mut attempt = Attempt::new(self.clone(), LessonProgress::default());
+        for position in 0..attempt.pages.len() {
+            attempt.go_to(position);
+            let Some(about) = attempt.about().filter(|about| !about.entries.is_empty()).cloned() else {
+                continue;
+            };
+            let field = match attempt.page() {
+                Page::Card(page) => format!("{}.about", self.path_to_page(page)),
+                Page::Question => "prediction.ask_about".to_owned(),
+                Page::Answer => "prediction.about".to_owned(),
+                Page::Task(task) => format!("tasks[{task}].about"),
+                Page::Idea => continue,
+            };
+            let run = attempt.begin_run();
+            for (path, problem) in about.missing_entries(run.timeline.present().world()) {
+                mistakes.add(format!("{field}{path}"), problem);
+            }
+        }
     }
 
     /// Adds a mistake if the prediction has no certain answer.
@@ -62,11 +91,17 @@ impl Lesson {
     fn path_to_end_of_scene(&self, scene: usize) -> String {
         let pages = &self.guide.cards;
         let first = pages.iter().position(|page| page.scene == Some(scene)).unwrap_or_default();
-        let card = pages[first].card;
+        format!("{}.until_ms", self.path_to_page(first))
+    }
+
+    /// Returns where the file has this page of a card.
+    fn path_to_page(&self, position: usize) -> String {
+        let pages = &self.guide.cards;
+        let card = pages[position].card;
         // The first page of a card is the card itself, and the others are in its list `then`.
-        let earlier_pages = pages[..first].iter().filter(|page| page.card == card).count();
+        let earlier_pages = pages[..position].iter().filter(|page| page.card == card).count();
         let then = earlier_pages.checked_sub(1).map(|page| format!(".then[{page}]")).unwrap_or_default();
-        format!("cards[{card}]{then}.until_ms")
+        format!("cards[{card}]{then}")
     }
 }
 

@@ -55,7 +55,7 @@ pub struct EntryView {
     pub is_safe: Option<bool>,
     /// A red ring: it contradicts a rule or another entry.
     pub is_wrong: bool,
-    /// A dark ring: voters compare it, because it is the last one of its log.
+    /// A dark ring: a lesson names it, or voters compare it because it is the last one of its log.
     pub is_decisive: bool,
     /// A ring in its colour: the server has just applied it. The value that it has changed gets the same.
     pub is_just_applied: bool,

@@ -17,6 +17,18 @@ const NEW_PAGE: &[&str] = &[
     ".stage:not([inert]) .ring",
     ".lesson > header",
 ];
+/// As for a new page, but the reason why the student's answer is wrong matters more than the stage. If the student has
+/// marked nothing wrong, it stands at a choice that was missed.
+const WRONG_ANSWER: &[&str] = &[
+    ".top",
+    ".lesson-now",
+    ".stage:not([inert]) .ring",
+    ".lesson-list:not(:has([data-sign=mistaken])) [data-sign=missed]",
+    ".lesson [data-sign=mistaken]",
+    ".lesson > header",
+];
+/// What the main button has selected, and above all its reason.
+const EXPLANATION: &[&str] = &[".inspector", ".inspector .why"];
 /// A hint names servers. An upright window pins it, and so has room for both.
 const HINT: &[&str] = &[".lesson-list", ".ring", ".lesson-hint"];
 /// The verdict on a task, and the part that says why it is lost.
@@ -24,7 +36,7 @@ const VERDICT: &[&str] = &[".lesson-state", ".lesson [data-sign=failed]"];
 /// The student acts on the stage.
 const NEW_ATTEMPT: &[&str] = &[".ring"];
 
-/// Scrolls to each new page, hint and verdict.
+/// Scrolls to each new page, explanation, hint and verdict.
 pub(super) fn follow_changes(view: Memo<LessonView>) {
     Effect::new(move |before: Option<LessonView>| {
         let now = view.get();
@@ -44,7 +56,11 @@ pub(super) fn reveal_unseen_choices() -> bool {
 
 fn changed(before: &LessonView, now: &LessonView) -> &'static [&'static str] {
     if now.link != before.link || now.at != before.at || now.kind != before.kind {
-        return NEW_PAGE;
+        let is_wrong = now.answer.as_ref().is_some_and(|answer| answer.is_right == Some(false));
+        return if is_wrong { WRONG_ANSWER } else { NEW_PAGE };
+    }
+    if now.has_selected && !before.has_selected {
+        return EXPLANATION;
     }
     // The student has scrolled down to the choices, but the run that answers them plays on the stage.
     if before.question.is_some() && now.question.is_none() {

@@ -115,7 +115,8 @@ fn Picture(
             data-logs=move || has_entries().to_string()
             data-poll=move || !beside.read().is_empty()
             class:has-bands=move || view.read().has_bands
-            class:compares-ends=move || view.read().notes.iter().any(|note| note.decisive.is_some())
+            class:compares-ends=move || view.read().compares_ends
+            class:has-decisive=move || view.read().notes.iter().any(|note| !note.decisive.is_empty())
             data-disks=move || shared.are_disks_the_subject.get()
             data-terms=shows(Part::Terms)
             data-marks=shows(Part::ReplicationMarks)

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::checklist::TaskState;
 use super::view::*;
 use crate::msg::{CourseMsg, Msg, Selection, SelectionMsg, Unit};
-use crate::panels::stage::note::{Rank, note};
+use crate::panels::stage::note::note;
 use crate::panels::stage::scene::scene;
 use crate::session::PageSession;
 
@@ -276,25 +276,7 @@ fn a_page_is_about_its_first_server_unless_it_names_its_subject() {
 }
 
 #[test]
-fn only_the_subject_of_a_card_is_in_the_note() {
-    for (link, names) in [("#lesson=7.1", &["node-0"][..]), ("#lesson=7.2", &[])] {
-        let mut session = answered("#lesson=7.3", &["Yes."]);
-        session.update(Msg::OpenLink(link.to_owned()));
-        let note = note(&scene(&session), f64::INFINITY);
-        let of_servers = note.iter().filter(|it| it.rank > Rank::Group);
-        assert_eq!(Vec::from_iter(of_servers.map(|it| &it.sentences[0][..6])), names);
-    }
-}
-
-#[test]
-fn the_note_leaves_to_the_card_what_is_over_until_the_student_selects_the_server() {
-    let sentences = |session: &PageSession| -> Vec<String> {
-        let reports = note(&scene(session), f64::INFINITY);
-        reports.into_iter().flat_map(|report| report.sentences).collect()
-    };
-    let waiting = answered("#lesson=3.2", &["No."]);
-    assert_eq!(sentences(&waiting), ["node-0 needs 2 more answers for “city = Rome”."]);
-
+fn the_note_is_silent_beside_a_card_until_the_student_selects_a_server() {
     let mut elected = answered("#lesson=1.2", &["node-1"]);
     assert_eq!(note(&scene(&elected), f64::INFINITY), []);
     elected.update(SelectionMsg::Select(Selection::Node(1)));
@@ -391,9 +373,9 @@ fn a_server_without_its_disk_shows_that_it_has_no_vote_only_after_the_answer() {
 
 #[test]
 fn the_stage_gives_its_verdict_only_after_the_answer() {
-    let note_at = |mut session: PageSession, page| {
+    let counts_at = |mut session: PageSession, page| {
         session.update(CourseMsg::GoTo(page));
-        note(&scene(&session), f64::INFINITY)
+        scene(&session).faces[0].counts.len()
     };
     // The first of these pages is the question itself, which is asked again.
     for (question, page, said, is_told) in
@@ -401,7 +383,7 @@ fn the_stage_gives_its_verdict_only_after_the_answer() {
     {
         let mut unanswered = PageSession::new(1.0);
         unanswered.update(Msg::OpenLink(question.to_owned()));
-        assert_eq!(note_at(unanswered, page), [], "{question}");
-        assert_eq!(!note_at(answered(question, &[said]), page).is_empty(), is_told, "{question}");
+        assert_eq!(counts_at(unanswered, page), 0, "{question}");
+        assert_eq!(counts_at(answered(question, &[said]), page) > 0, is_told, "{question}");
     }
 }

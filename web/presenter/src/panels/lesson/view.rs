@@ -29,6 +29,8 @@ pub struct LessonView {
     pub title: String,
     /// Whether the page shows a run other than the lesson's.
     pub shows_other_run: bool,
+    /// Whether the main button has opened an explanation on this page.
+    pub has_selected: bool,
     /// The segments of the progress bar.
     pub steps: Vec<StepView>,
     /// The position of the current segment.
@@ -244,6 +246,7 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
         },
         title: open.title().to_owned(),
         shows_other_run: !session.shows_lesson(),
+        has_selected: attempt.state.has_selected,
         steps,
         at,
         kind: page_kind(page),

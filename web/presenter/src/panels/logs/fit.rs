@@ -191,7 +191,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
     // The logs overflow if the font had to be raised to its minimum. They are then folded, with these exceptions.
     let scrolls = font_px > if is_narrow { terms_px } else { labels_px };
     // In these two cases, the style sheet makes the votes narrower instead.
-    let is_squeezed = is_narrow || (is_short && view.notes.iter().any(|note| note.decisive.is_some()));
+    let is_squeezed = is_narrow || (is_short && view.compares_ends);
     // Side columns have their own padding, so the logs can do without the room after them.
     let just_fits = votes > 0.0 && font_px <= largest_font_px(width_px, with_labels - NO_MARK_EM, votes);
     let needs_folds = scrolls && !just_fits && !is_squeezed && view.last >= view.first;

@@ -39,8 +39,8 @@ pub struct LogNote {
     pub is_spoiler: bool,
     /// The index of the log's own entry that is part of a broken guarantee.
     pub wrong: Option<u64>,
-    /// The index of the entry that counts in an election, while the page shows the voting rule.
-    pub decisive: Option<u64>,
+    /// The indexes of the entries that a lesson names, or else of the one that counts under the voting rule.
+    pub decisive: Vec<u64>,
     /// The indexes of the repeated requests that the server has skipped.
     pub skipped: Vec<u64>,
 }
@@ -67,7 +67,7 @@ impl LogNote {
     /// Adds what the note says about one of the log's own entries.
     pub fn mark(&self, LogCellView { entry, picture, .. }: &mut LogCellView) {
         picture.is_wrong = self.wrong == Some(entry.index);
-        picture.is_decisive = self.decisive == Some(entry.index);
+        picture.is_decisive = self.decisive.contains(&entry.index);
         picture.is_skipped = self.skipped.contains(&entry.index);
     }
 

@@ -283,7 +283,10 @@ fn discussed(view: &LogView, session: &PageSession) -> Vec<u64> {
     {
         indexes.push(append.prev_log.index.0);
     }
-    indexes.extend(view.notes.iter().filter_map(|note| note.wrong.or(note.decisive)));
+    for note in &view.notes {
+        indexes.extend(note.wrong);
+        indexes.extend(&note.decisive);
+    }
     if session.shows_lesson() {
         indexes.extend(view.notes.iter().filter_map(|note| note.skipped.last()));
     }

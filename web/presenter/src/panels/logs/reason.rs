@@ -54,7 +54,8 @@ fn mark_last_entries(view: &mut LogView, session: &PageSession) {
     for ((note, last), machine) in view.notes.iter_mut().zip(ends.last).zip(session.world().machines()) {
         // The winner may have replaced the entry.
         if log_of(machine).holds(last) {
-            note.decisive = Some(last.index.0);
+            note.decisive = vec![last.index.0];
+            view.compares_ends = true;
         }
     }
 }
@@ -152,6 +153,6 @@ mod tests {
     fn the_winner_is_marked_at_the_entry_with_which_it_asked() {
         let view = log_view(&page_with(7, "node-4 leads"), 40);
         assert_eq!(view.rows[4].last, 3);
-        assert_eq!(view.notes[4].decisive, Some(2));
+        assert_eq!(view.notes[4].decisive, [2]);
     }
 }

@@ -55,6 +55,8 @@ pub struct LogView {
     pub beside: Vec<SideColumn>,
     /// Whether those columns show groups of servers.
     pub has_bands: bool,
+    /// Whether the page shows the voting rule, which compares the last entries.
+    pub compares_ends: bool,
     /// The nodes whose rows have a frame: candidates, or those in which two majorities meet.
     pub framed: Vec<u32>,
     /// In lessons, lectures and counterexamples, the sentence below the logs.
@@ -135,7 +137,25 @@ pub(super) fn labelled_log_view(session: &PageSession, count: u64, label: fn(&Pa
     }
     view.receding = receding(&view, session, &named);
     mark_reason(&mut view, session);
+    outline_named_entries(&mut view, session);
     view
+}
+
+/// Outlines the entries that a lesson's page names, and no others.
+fn outline_named_entries(view: &mut LogView, session: &PageSession) {
+    let Some(about) = session.course.about_present(session.run()) else { return };
+    if about.entries.is_empty() {
+        return;
+    }
+    let machines = session.world().machines();
+    // There are no notes until a lesson has introduced terms.
+    view.notes.resize_with(machines.len(), LogNote::default);
+    for (note, machine) in view.notes.iter_mut().zip(machines) {
+        note.decisive = about.indexes_in(machine);
+        if !note.decisive.is_empty() {
+            view.receding.retain(|node| *node != machine.id().0);
+        }
+    }
 }
 
 /// Adds what a lesson's question needs. One about what a crash would lose shows a vote that is not on disk yet.

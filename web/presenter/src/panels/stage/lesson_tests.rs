@@ -5,7 +5,7 @@ use mini_raft_course::parts::Parts;
 
 use super::badge::badges;
 use super::figure::Figure;
-use super::note::note;
+use super::note::{note, reports};
 use super::scene::{Scene, scene};
 use super::timers::timers;
 use crate::analysis::tally::Answer;
@@ -32,8 +32,9 @@ fn tags(session: &PageSession, node: usize) -> Vec<String> {
     shown(session).faces[node].tags.iter().map(|tag| tag.words.clone()).collect()
 }
 
-fn note_sentences(session: &PageSession) -> Vec<String> {
-    note(&shown(session), f64::INFINITY).into_iter().flat_map(|report| report.sentences).collect()
+/// Returns what a screen reader and an exported picture say. Beside a card, the note does not show it.
+fn report_sentences(session: &PageSession) -> Vec<String> {
+    reports(&shown(session)).into_iter().flat_map(|report| report.sentences).collect()
 }
 
 #[test]
@@ -71,7 +72,7 @@ fn the_rows_of_an_old_and_a_new_entry_name_their_terms_even_on_a_phone() {
 fn the_follower_of_an_old_leader_shows_its_term_but_not_during_the_question() {
     let session = at_answer(8);
     assert_eq!(tags(&session, 2), ["still in t1"]);
-    assert_eq!(note_sentences(&session), ["node-2 is still in term 1, so it follows node-0."]);
+    assert_eq!(report_sentences(&session)[0], "node-2 is still in term 1, so it follows node-0.");
 
     let mut asked = opened("#lesson=8.3");
     asked.update(SelectionMsg::Select(Selection::Node(2)));
@@ -82,7 +83,7 @@ fn the_follower_of_an_old_leader_shows_its_term_but_not_during_the_question() {
 fn a_leader_shows_the_term_that_made_it_step_down() {
     let session = at_answer(10);
     assert_eq!(tags(&session, 0), ["stepped down", "saw t5 > t1"]);
-    assert_eq!(note_sentences(&session)[0], "node-0 gave up its crown: node-4 has term 5.");
+    assert_eq!(report_sentences(&session)[0], "node-0 gave up its crown: node-4 has term 5.");
 }
 
 #[test]
@@ -116,7 +117,9 @@ fn a_removed_server_loses_its_colour_and_its_timer_once_it_knows() {
 fn the_voters_show_that_the_voting_rule_is_off() {
     let session = opened("#lesson=15");
     assert_eq!(tags(&session, 1), ["votes for any log"]);
-    assert_eq!(note_sentences(&session), ["The voting rule is off: voters do not compare logs."]);
+    assert!(
+        report_sentences(&session).concat().contains("The voting rule is off: voters do not compare logs.")
+    );
     assert!(!shown(&at_answer(6)).lacks_voting_rule);
 
     assert_eq!(tags(&at_answer(15), 1), ["votes for any log"]);

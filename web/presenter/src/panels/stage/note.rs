@@ -1,7 +1,6 @@
 //! The note below the logs. It says in sentences what the stage shows of one server, or of two that are to be compared.
 
 use super::scene::Scene;
-use super::servers::Face;
 use crate::graphics::text_width::text_width;
 use crate::session::Narration;
 use crate::tr;
@@ -46,6 +45,10 @@ impl Report {
 /// Only the reports of the highest rank are shown, but never one below `Group`, and `Named` also beside `Wrong`.
 /// Their first sentences get room first, and details fill the rest.
 pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
+    // A second voice would compete with the card.
+    if scene.narration == Narration::Card {
+        return Vec::new();
+    }
     let mut reports = reports(scene);
     // A caption leaves only a selection, a violation and the picture of a reason to explain.
     if scene.narration.is_caption() {
@@ -82,7 +85,7 @@ pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
 
 /// Returns all reports, the most important first.
 pub fn reports(scene: &Scene) -> Vec<Report> {
-    let mut all: Vec<Report> = scene.faces.iter().filter_map(|face| server_report(scene, face)).collect();
+    let mut all: Vec<Report> = scene.faces.iter().filter_map(|face| face.report.clone()).collect();
     // The clients without a corner share one report, except those that stand out.
     let mut shared: Option<Report> = None;
     for report in scene.clients.iter().filter_map(|client| client.report.clone()) {
@@ -95,9 +98,7 @@ pub fn reports(scene: &Scene) -> Vec<Report> {
         }
     }
     all.extend(shared);
-    if scene.narration != Narration::Card {
-        all.extend(scene.groups.iter().filter_map(|group| group.report()));
-    }
+    all.extend(scene.groups.iter().filter_map(|group| group.report()));
     if let Some((first, details)) = scene.reason_sentences.split_first() {
         let mut report = Report::new(Rank::Reason, first.clone());
         report.sentences.extend_from_slice(details);
@@ -115,16 +116,4 @@ pub fn reports(scene: &Scene) -> Vec<Report> {
     all.sort_by_key(|report| std::cmp::Reverse(report.rank));
     all.dedup();
     all
-}
-
-/// Beside a card, the note only explains the marks of a server: a red ring, or the badge of the card's subject.
-fn server_report(scene: &Scene, face: &Face) -> Option<Report> {
-    let report = face.report.as_ref()?;
-    if scene.narration != Narration::Card || report.rank == Rank::Wrong {
-        return Some(report.clone());
-    }
-    if report.rank != Rank::Named || face.explanation.is_empty() {
-        return None;
-    }
-    Some(Report { rank: Rank::Named, sentences: face.explanation.clone() })
 }

@@ -69,6 +69,8 @@ pub(super) struct Moment<'a> {
     subject: Option<Vec<String>>,
     /// Whether the card of a lesson describes this moment.
     is_described: bool,
+    /// Whether that card wants the other servers to be quiet.
+    is_only_about_subject: bool,
     /// Whether a question is open, whose answer the stage must not give away.
     is_asked: bool,
 }
@@ -188,6 +190,7 @@ impl<'a> Moment<'a> {
                 _ => session.course.subject(session.run()),
             },
             is_described: session.course.describes_present(session.run()),
+            is_only_about_subject: session.course.is_only_about_subject(session.run()),
             is_asked: session.withholds_hints(),
         }
     }
@@ -206,6 +209,13 @@ impl<'a> Moment<'a> {
     /// Whether the user or a lesson points at the server or the client with this name.
     pub(super) fn is_about(&self, name: &str) -> bool {
         self.subject.iter().flatten().any(|subject| subject == name)
+    }
+
+    /// Whether a card tells this moment, and is not about this server.
+    pub(super) fn passes_over(&self, server: NodeId) -> bool {
+        self.screen.narration == Narration::Card
+            && self.is_only_about_subject
+            && !self.is_about(&server.to_string())
     }
 
     /// Returns the rank of the server or the client with this name. Beside the subject of a card, nothing stands out.

@@ -32,8 +32,6 @@ pub struct Face {
     pub lit_term: Option<u64>,
     /// The rows of dots in its badge.
     pub counts: Vec<Row>,
-    /// The sentences that explain its badge: what its empty dots wait for, or why it has its tag.
-    pub(super) explanation: Vec<String>,
     /// They stand in its badge, unless that has a count.
     pub tags: Vec<Tag>,
     pub report: Option<Report>,
@@ -81,22 +79,16 @@ pub(super) fn describe(moment: &Moment, machine: &Machine, news: Option<LogNews>
         (None, None) => Vec::new(),
     };
 
-    // The badge on the server's edge, and the sentences that explain it.
+    // The badge on the server's edge.
     let tags = tags(moment, machine, news, agreement, is_deposed);
-    let explanation = match (node, &tally) {
-        (Some(node), Some(tally)) => tally::awaited(moment, node, tally),
-        (Some(node), None) if moment.explains(Part::Roles) => {
-            follower_sentence(moment, node).into_iter().collect()
+    let is_wrong = violation.is_some() || matches!(agreement, Agreement::Disagrees(_));
+    let counts = match (node, tally) {
+        (Some(node), Some(tally)) if is_wrong || !moment.passes_over(server) => {
+            tally::rows(moment, node, &tally)
         }
         _ => Vec::new(),
     };
-    let counts = match (node, tally) {
-        (Some(node), Some(tally)) => tally::rows(moment, node, &tally),
-        _ => Vec::new(),
-    };
-    let is_wrong = violation.is_some() || matches!(agreement, Agreement::Disagrees(_));
-    let mut face =
-        Face { value, lit_term: None, counts, explanation, tags, report: None, is_deposed, is_wrong };
+    let mut face = Face { value, lit_term: None, counts, tags, report: None, is_deposed, is_wrong };
     if sentences.is_empty() {
         return face;
     }
@@ -237,16 +229,20 @@ fn status_tag(
     if let Some(status) = membership_tag(moment, server) {
         return Some(status);
     }
-    if let Some(repeat) = shown_repeat(moment, machine) {
+    // Old news would draw the eye away from the subject of a card. What is wrong or lasts must stay.
+    let shows_news = !moment.passes_over(server);
+    if let Some(repeat) = shown_repeat(moment, machine)
+        && (shows_news || repeat != Repeat::Skipped)
+    {
         return Some(StatusTag::RepeatedRequest(repeat));
     }
-    if moment.explains(Part::Roles) && moment.analysis.step_down(server).is_some() {
+    if shows_news && moment.explains(Part::Roles) && moment.analysis.step_down(server).is_some() {
         return Some(StatusTag::SteppedDown);
     }
     if moment.shows_missing_voting_rule() && is_voting_follower(world, machine) {
         return Some(StatusTag::IgnoresLogs);
     }
-    if moment.screen.parts.has(Part::Logs) && matches!(news, Some(LogNews::Installed(_))) {
+    if shows_news && moment.screen.parts.has(Part::Logs) && matches!(news, Some(LogNews::Installed(_))) {
         return Some(StatusTag::GotSnapshot);
     }
     // Followers are briefly behind after each write, so only a member that the user or a lesson points at gets the tag.

@@ -74,14 +74,6 @@ pub(super) fn sentences(moment: &Moment, node: &Node<Switchable>, tally: &Tally)
     all
 }
 
-/// Says what a server still needs. Empty if it has enough.
-pub(super) fn awaited(moment: &Moment, node: &Node<Switchable>, tally: &Tally) -> Vec<String> {
-    if tally.counts.iter().all(Count::is_enough) {
-        return Vec::new();
-    }
-    progress_sentences(moment, node, tally, voters_with(tally, Answer::Yes).len())
-}
-
 /// Returns the voters who gave this answer, in order. One that is in both sets of a joint configuration appears once.
 fn voters_with(tally: &Tally, answer: Answer) -> Vec<NodeId> {
     let voters: BTreeSet<NodeId> = tally.counts.iter().flat_map(|count| count.voters_with(answer)).collect();

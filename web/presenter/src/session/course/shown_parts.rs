@@ -4,6 +4,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::Command;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Page;
+use mini_raft_course::lesson::guide::About;
 use mini_raft_course::lesson::{Mark, Question};
 use mini_raft_course::parts::{Part, Parts};
 
@@ -98,6 +99,22 @@ impl Course {
     /// The names of the servers and clients that the current page is about. `None` if the page does not say.
     pub fn subject(&self, run: &ActiveRun) -> Option<Vec<String>> {
         about(self.lesson_of(run)?)
+    }
+
+    /// The field `about` of the current page, at the moment that the page describes. Later, an index that it names may
+    /// have another entry.
+    pub(crate) fn about_present(&self, run: &ActiveRun) -> Option<&About> {
+        if !self.describes_present(run) {
+            return None;
+        }
+        self.open()?.attempt.about()
+    }
+
+    /// Whether the author has said what this moment is about. A question and a task need the whole picture.
+    pub(crate) fn is_only_about_subject(&self, run: &ActiveRun) -> bool {
+        let explains =
+            self.open().is_some_and(|open| matches!(open.attempt.page(), Page::Card(_) | Page::Answer));
+        explains && self.about_present(run).is_some_and(|about| about.is_written)
     }
 
     /// Whether the run is at the moment that the current page describes.

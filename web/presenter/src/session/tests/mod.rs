@@ -32,6 +32,7 @@ mod odds;
 mod one_voice;
 mod partitions;
 mod places;
+mod pointing;
 mod random_messages;
 mod random_moves;
 mod random_places;
