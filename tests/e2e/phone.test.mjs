@@ -81,6 +81,15 @@ pageTest("A long card says that more follows, scrolls by key, and takes no answe
   assert.ok(await isInSight(choice));
 });
 
+pageTest("The reason for a wrong choice comes into sight, together with the verdict", { ...PHONE, fragment: "#lesson=6.2" }, async ({ page }) => {
+  await card(page).getByLabel("node-6", { exact: true }).check();
+  await press(page, "That is my prediction");
+  await pageIs(page, "answer");
+  await frame(page);
+  await frame(page);
+  for (const part of [".lesson-answer", '[data-sign="mistaken"]']) assert.ok(await isInSight(page.locator(part)), part);
+});
+
 pageTest("A server's menu and the verdicts on a task are in sight", { ...PHONE, fragment: "#lesson=1.5" }, async ({ page }) => {
   await page.locator('[data-node="node-2"]').tap();
   assert.ok(await isInSight(page.locator(".node-menu")));

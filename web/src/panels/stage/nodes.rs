@@ -152,14 +152,8 @@ fn Button(
     };
     let would_lose = move || what_if.read().loss.as_ref().map(|loss| loss.any.to_string());
     let is_cause = move || shared.causes.read().spans.contains_key(&node).then_some("true");
-    // A lesson highlights the nodes that it names. If it names none and introduces the timers, it highlights all nodes
-    // with a timer.
     let shown_name = node_name(node);
-    let is_highlighted = move || {
-        let highlight = shared.highlight.read();
-        highlight.nodes.contains(&node)
-            || (highlight.nodes.is_empty() && highlight.parts.has(Part::Timers) && view.read().has_timer)
-    };
+    let is_highlighted = move || shared.highlight.read().nodes.contains(&node);
     view! {
         <g
             class="node"

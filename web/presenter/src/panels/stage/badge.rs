@@ -82,6 +82,13 @@ impl Tag {
         Tag { words: words.into(), tone, repeats_role: false }
     }
 
+    /// Takes the dark fill from the tag. Red and green stay.
+    pub(super) fn tone_down(&mut self) {
+        if self.tone == Tone::Notable {
+            self.tone = Tone::Quiet;
+        }
+    }
+
     pub(super) fn old_leader() -> Tag {
         Tag { repeats_role: true, ..Tag::new(text::server::OLD_LEADER.get(), Tone::Notable) }
     }

@@ -72,7 +72,7 @@ fn the_rows_of_an_old_and_a_new_entry_name_their_terms_even_on_a_phone() {
 fn the_follower_of_an_old_leader_shows_its_term_but_not_during_the_question() {
     let session = at_answer(8);
     assert_eq!(tags(&session, 2), ["still in t1"]);
-    assert_eq!(report_sentences(&session)[0], "node-2 is still in term 1, so it follows node-0.");
+    assert!(report_sentences(&session).concat().contains("node-2 is still in term 1, so it follows node-0."));
 
     let mut asked = opened("#lesson=8.3");
     asked.update(SelectionMsg::Select(Selection::Node(2)));

@@ -148,6 +148,9 @@ fn tags(
     if shows_step_down && tags.len() == 1 {
         tags.extend(higher_term_tag(moment, machine));
     }
+    if moment.passes_over(machine.id()) {
+        tags.iter_mut().for_each(Tag::tone_down);
+    }
     tags
 }
 

@@ -10,7 +10,7 @@ use mini_raft_course::parts::Parts;
 
 use super::badge::badges;
 use super::drawing::drawing;
-use super::note::{Rank, note};
+use super::note::{Rank, note, reports};
 use super::scene::{Scene, hides_data, scene};
 use super::servers::Face;
 use super::slide::slide_logs;
@@ -185,7 +185,7 @@ fn a_lease_on_a_slow_clock_outlasts_the_true_time() {
     );
 }
 
-/// Returns what the note and the clients say at the answer of a lesson.
+/// Returns what the stage tells a screen reader at the answer of a lesson.
 fn words_at_answer(lesson: u32) -> String {
     let mut session = PageSession::new(1.0);
     session.update(Msg::OpenLink(format!("#lesson={lesson}")));
@@ -193,7 +193,7 @@ fn words_at_answer(lesson: u32) -> String {
     let answer = pages.iter().position(|page| *page == Page::Answer).expect("it has one");
     session.update(CourseMsg::GoTo(answer));
     let scene = scene(&session);
-    note(&scene, f64::INFINITY)
+    reports(&scene)
         .iter()
         .flat_map(|report| report.sentences.clone())
         .chain(scene.clients.iter().map(|it| it.sentence()))

@@ -18,6 +18,8 @@ use crate::shared::Op;
 pub struct Highlight {
     /// The numbers of the servers.
     pub nodes: Vec<u32>,
+    /// Whether the card is about entries.
+    pub has_entries: bool,
     /// The parts that the card introduces.
     pub parts: Parts,
     /// The actions that its steps use. They are not highlighted, but no menu hides them behind *More*.
@@ -25,9 +27,9 @@ pub struct Highlight {
 }
 
 impl Highlight {
-    /// Whether the card is about other servers than this one.
+    /// Whether the card is about other servers than this one, or only about entries.
     pub fn leaves_out(&self, node: u32) -> bool {
-        !self.nodes.is_empty() && !self.nodes.contains(&node)
+        (self.has_entries || !self.nodes.is_empty()) && !self.nodes.contains(&node)
     }
 }
 
@@ -93,7 +95,13 @@ impl Course {
         let Some(open) = self.lesson_of(run) else { return Highlight::default() };
         let attempt = &open.attempt;
         let nodes = about(open).iter().flatten().filter_map(|name| named_node(name)).collect();
-        Highlight { nodes, parts: attempt.introduced_by(attempt.page()), needed: attempt.needed_actions() }
+        let has_entries = self.about_present(run).is_some_and(|about| !about.entries.is_empty());
+        Highlight {
+            nodes,
+            has_entries,
+            parts: attempt.introduced_by(attempt.page()),
+            needed: attempt.needed_actions(),
+        }
     }
 
     /// The names of the servers and clients that the current page is about. `None` if the page does not say.

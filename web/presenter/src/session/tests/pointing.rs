@@ -28,7 +28,7 @@ fn with_card(card: Value) -> PageSession {
             ]
         },
         "cards": [card], "steps": [], "until_ms": 500,
-        "prediction": { "before": 2, "ask": "Who wins?", "answer": { "nodes": { "ev": "role", "role": "leader" } } },
+        "prediction": { "before": 1, "ask": "Who wins?", "answer": { "nodes": { "ev": "role", "role": "leader" } } },
         "tasks": [{
             "say": "Wait.", "when": { "leader": "node-1" }, "hints": ["Play."], "solution": [], "wrong": [[]],
             "until_ms": 500
@@ -37,6 +37,8 @@ fn with_card(card: Value) -> PageSession {
     let mut session = PageSession::new(1.0);
     session.update(Msg::OpenFile { name: "lesson.json".to_owned(), text: lesson.to_string() });
     assert!(session.course.open().is_some(), "the lesson has a mistake");
+    // The question comes first, because the stage shows no news until it is past.
+    session.update(CourseMsg::GoTo(1));
     session
 }
 
@@ -62,7 +64,9 @@ fn named_entries_are_outlined_until_the_run_goes_on() {
     session.update(PlaybackMsg::RunTo { at_us: 300_000 });
     assert!(outlined(&session).concat().is_empty());
 
-    assert_eq!(outlined(&about(json!([{ "entries": [3] }]))), [vec![3], vec![3], vec![]]);
+    let only_entries = about(json!([{ "entries": [3] }]));
+    assert_eq!(outlined(&only_entries), [vec![3], vec![3], vec![]]);
+    assert!(only_entries.course.highlight(only_entries.run()).leaves_out(0));
 }
 
 #[test]
