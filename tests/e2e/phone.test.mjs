@@ -87,7 +87,7 @@ pageTest("The reason for a wrong choice comes into sight, together with the verd
   await pageIs(page, "answer");
   await frame(page);
   await frame(page);
-  for (const part of [".lesson-answer", '[data-sign="mistaken"]']) assert.ok(await isInSight(page.locator(part)), part);
+  for (const part of [".lesson-say", '[data-sign="mistaken"]']) assert.ok(await isInSight(page.locator(part)), part);
 });
 
 pageTest("A server's menu and the verdicts on a task are in sight", { ...PHONE, fragment: "#lesson=1.5" }, async ({ page }) => {
