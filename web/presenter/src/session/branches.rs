@@ -40,10 +40,10 @@ impl Branching {
         }
     }
 
-    /// Returns a notice if the user's commands have begun a branch in a paused run. Once in each branch, the notice also
-    /// says that the `later` steps of the journal will follow, and offers to leave them out.
+    /// Returns the news after the user's commands: that they have begun a branch in a paused run, and that the `later`
+    /// steps of the journal will follow, unless the user knows that already.
     pub(super) fn notice_after_commands(
-        &mut self,
+        &self,
         began_branch: bool,
         later: Range<usize>,
         player: &Player,
@@ -52,16 +52,18 @@ impl Branching {
         let tells_of_branch = began_branch && !player.is_playing();
         let title = if tells_of_branch { strings::BEGUN } else { strings::GOES_ON }.get();
         let later = &run.timeline().journal()[later];
-        let branch = run.branches().current().id;
-        if let Some(first) = later.first()
-            && self.warned_of_later_steps != Some(branch)
-        {
-            self.warned_of_later_steps = Some(branch);
+        let is_warned = self.warned_of_later_steps == Some(run.branches().current().id);
+        if !is_warned && let Some(first) = later.first() {
             let notice = NoticeView::new(Tone::Plain, title, vec![strings::steps_follow(later.len(), first)]);
             let msgs = vec![BranchMsg::LeaveOutRest.into(), PlaybackMsg::Play.into()];
             return Some(notice.offering(strings::GO_ON_ALONE.to_string(), msgs));
         }
         tells_of_branch.then(|| NoticeView::short(Tone::Plain, title))
+    }
+
+    /// Remembers that the user knows of the later steps in the present branch, so that the warning is not repeated.
+    pub(super) fn mark_warned_of_later_steps(&mut self, player: &Player) {
+        self.warned_of_later_steps = Some(player.run.branches().current().id);
     }
 }
 
