@@ -9,6 +9,7 @@ use mini_raft_presenter::msg::{
 use mini_raft_presenter::panels::inspector::view::{
     ChainView, FieldView, InspectorView, LinkSettings, PeerRow, RelatedView, Section, Subject, Why,
 };
+use mini_raft_presenter::panels::network::view::LinkValues;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;
@@ -111,7 +112,8 @@ async fn a_field_keeps_its_element_even_if_another_with_the_same_name_appears() 
 
 #[wasm_bindgen_test]
 async fn the_sliders_of_a_link_change_it_alone_and_stay_where_they_are_held() {
-    let link = LinkSettings { from: 1, to: 2, cut: false, sliders: Some([5.0, 20.0, 0.1, 0.0]) };
+    let values = LinkValues { latency_ms_min: 5.0, latency_ms_max: 20.0, loss: 0.1, duplicate: 0.0 };
+    let link = LinkSettings { from: 1, to: 2, cut: false, sliders: Some(values) };
     let subject = Subject::Selected(Selection::Link { from: 1, to: 2 });
     let view = RwSignal::new(InspectorView { subject, link: Some(link), ..InspectorView::default() });
     let mounted = Mounted::new(move || view! { <Selected view/> });
@@ -126,7 +128,8 @@ async fn the_sliders_of_a_link_change_it_alone_and_stay_where_they_are_held() {
     let update = NetworkUpdate { link: Some((1, 2)), loss: Some(0.4), ..NetworkUpdate::default() };
     assert_eq!(mounted.dispatcher.take(), [Msg::Cluster(ClusterMsg::Network(update))]);
     view.update(|view| {
-        view.link = Some(LinkSettings { sliders: Some([5.0, 20.0, 0.2, 0.0]), cut: true, ..link });
+        view.link =
+            Some(LinkSettings { sliders: Some(LinkValues { loss: 0.2, ..values }), cut: true, ..link });
     });
     settled().await;
     assert_eq!(slider.value(), "20");

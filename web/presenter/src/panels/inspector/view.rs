@@ -24,6 +24,7 @@ use crate::analysis::Analysis;
 use crate::history::past_events::Past;
 use crate::history::related_events::{Relation, related};
 use crate::msg::{FieldName, NodeField, Selection};
+use crate::panels::network::view::LinkValues;
 use crate::session::PageSession;
 use crate::{t, text, tr};
 
@@ -142,9 +143,8 @@ pub struct LinkSettings {
     pub to: u32,
     /// Whether it drops everything.
     pub cut: bool,
-    /// The values of its sliders: the minimum and maximum latency in milliseconds, and the probabilities that a message
-    /// is lost and that it arrives twice. `None` for a link between real nodes, whose settings are not known.
-    pub sliders: Option<[f64; 4]>,
+    /// `None` for a link between real nodes, whose settings are not known.
+    pub sliders: Option<LinkValues>,
 }
 
 /// A related event, which the user can select.

@@ -8,14 +8,24 @@ pub const NODES_MAX: u32 = mini_raft_core::scenario::limits::NODES;
 /// The settings and the state of the network.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NetworkView {
-    /// The values of the sliders for all links: the minimum and maximum latency in milliseconds, the probability that a
-    /// message is lost, and the probability that it arrives twice.
-    pub links: [f64; 4],
+    /// The values of the sliders for all links.
+    pub links: LinkValues,
     /// The number of link directions with special settings.
     pub special_links: u64,
     /// The number of link directions that are cut.
     pub cut_links: u64,
     pub nodes: u32,
+}
+
+/// What the sliders of a link show.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct LinkValues {
+    pub latency_ms_min: f64,
+    pub latency_ms_max: f64,
+    /// The probability that a message is lost.
+    pub loss: f64,
+    /// The probability that a message arrives twice.
+    pub duplicate: f64,
 }
 
 pub fn network_view(world: &World) -> NetworkView {
@@ -26,7 +36,12 @@ pub fn network_view(world: &World) -> NetworkView {
     };
     let (least, most) = default.latency;
     NetworkView {
-        links: [least.as_millis_f64(), most.as_millis_f64(), default.loss, default.duplicate],
+        links: LinkValues {
+            latency_ms_min: least.as_millis_f64(),
+            latency_ms_max: most.as_millis_f64(),
+            loss: default.loss,
+            duplicate: default.duplicate,
+        },
         special_links: network.links().filter(|(_, _, link)| is_special(link)).count() as u64,
         cut_links: network.links().filter(|(_, _, link)| link.cut).count() as u64,
         nodes: world.machines().len() as u32,
@@ -57,6 +72,7 @@ mod tests {
         let (from, to) = (Some(Target::Node(NodeId(0))), Some(Target::Node(NodeId(1))));
         sample.command(Command::Network { from, to, change });
         let view = network_view(sample.world());
-        assert_eq!((view.special_links, view.links), (1, [5.0, 15.0, 0.0, 0.0]));
+        let default = LinkValues { latency_ms_min: 5.0, latency_ms_max: 15.0, loss: 0.0, duplicate: 0.0 };
+        assert_eq!((view.special_links, view.links), (1, default));
     }
 }

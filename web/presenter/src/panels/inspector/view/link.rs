@@ -3,7 +3,7 @@
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Endpoint, World};
 
-use super::{FieldView, InspectorView, LinkSettings, Section};
+use super::{FieldView, InspectorView, LinkSettings, LinkValues, Section};
 use crate::cluster_view::run_source::RunSource;
 use crate::msg::{ClusterMsg, NetworkUpdate};
 use crate::{text, tr};
@@ -27,7 +27,12 @@ pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorV
         (false, _) => tr!("{from} → {to}: works"),
     };
     let (least, most) = link.latency;
-    let sliders = Some([least.as_millis_f64(), most.as_millis_f64(), link.loss, link.duplicate]);
+    let sliders = Some(LinkValues {
+        latency_ms_min: least.as_millis_f64(),
+        latency_ms_max: most.as_millis_f64(),
+        loss: link.loss,
+        duplicate: link.duplicate,
+    });
     Some(InspectorView {
         heading,
         link: Some(LinkSettings { from: from.0, to: to.0, cut: link.cut, sliders }),

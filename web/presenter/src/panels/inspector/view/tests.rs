@@ -199,7 +199,8 @@ fn a_link_shows_its_settings() {
     assert_eq!(cut.heading, "node-1 → node-3: cut, it drops everything");
     let link = cut.link.expect("settings");
     assert!(link.cut);
-    assert_eq!(link.sliders, Some([5.0, 15.0, 0.0, 0.0]));
+    let values = LinkValues { latency_ms_min: 5.0, latency_ms_max: 15.0, loss: 0.0, duplicate: 0.0 };
+    assert_eq!(link.sliders, Some(values));
     assert!(!inspect(&sample, Selection::Link { from: 3, to: 1 }).link.expect("settings").cut);
     assert!(matches!(inspect(&sample, Selection::Link { from: 1, to: 1 }).subject, Subject::Gone(_)));
 }
