@@ -8,9 +8,19 @@ use crate::{phrase, t};
 /// Says that a scenario shows nothing.
 pub const SHOWS_NOTHING: Phrase = phrase!("Nothing goes wrong in this run");
 
-/// Returns every rule in English: its name in scenarios, its text, and its section in the paper.
-pub fn all() -> impl Iterator<Item = [&'static str; 3]> {
-    Rule::ALL.iter().map(|rule| [rule.name(), rule.about(), rule.section()])
+/// A rule of Raft, in English.
+#[derive(Clone, Copy)]
+pub struct RuleText {
+    /// Its name in scenarios.
+    pub name: &'static str,
+    pub about: &'static str,
+    /// Its section in the paper.
+    pub section: &'static str,
+}
+
+/// Returns every rule.
+pub fn all() -> impl Iterator<Item = RuleText> {
+    Rule::ALL.iter().map(|rule| RuleText { name: rule.name(), about: rule.about(), section: rule.section() })
 }
 
 /// Returns the question that a counterexample of this rule answers. The answer is always no.

@@ -21,6 +21,12 @@ const fn switch(path: &'static str, name: &'static str, description: &'static st
 /// How many of the first [`SETTINGS`] the form always shows. People rarely change the others.
 pub const COMMON_SETTINGS: usize = 6;
 
+/// The position in [`SETTINGS`] of the shortest election timeout.
+pub const ELECTION_TIMEOUT_MIN: usize = 1;
+
+/// The position in [`SETTINGS`] of the longest election timeout.
+pub const ELECTION_TIMEOUT_MAX: usize = 2;
+
 /// All settings, in the order of the form.
 pub const SETTINGS: [Setting; 11] = [
     setting("nodes", "Nodes", "1 to 9"),

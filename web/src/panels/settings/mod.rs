@@ -7,8 +7,11 @@ use leptos::prelude::*;
 use mini_raft_presenter::i18n::is_translated;
 use mini_raft_presenter::msg::{Msg, TypedSettings};
 use mini_raft_presenter::session::SettingsView;
-use mini_raft_presenter::text::settings::{COMMON_SETTINGS, SETTINGS, Setting};
-use mini_raft_presenter::text::{plural, rules};
+use mini_raft_presenter::text::plural;
+use mini_raft_presenter::text::rules::{self, RuleText};
+use mini_raft_presenter::text::settings::{
+    COMMON_SETTINGS, ELECTION_TIMEOUT_MAX, ELECTION_TIMEOUT_MIN, SETTINGS,
+};
 use mini_raft_presenter::{t, tr};
 use web_sys::SubmitEvent;
 
@@ -22,23 +25,49 @@ pub fn Settings() -> impl IntoView {
     view! { <SettingsForm view/> }
 }
 
-/// The fields for the election timeout alone, for a task that needs other timers.
+/// The form with all settings. It belongs to the laboratory, so it is English.
 #[component]
-pub fn TimerSettings() -> impl IntoView {
-    let view = use_run().view(Refresh::Event, |session| session.settings.clone());
-    view! { <div class="timer-settings highlighted"><SettingsForm view only_timers=true/></div> }
+fn SettingsForm(#[prop(into)] view: Signal<SettingsView>) -> impl IntoView {
+    let typed = typed_settings(view);
+    let field = move |position: usize| {
+        let setting = &SETTINGS[position];
+        let field_error = Signal::derive(move || error_of_field(view, position));
+        view! { <Field name=setting.name limits=setting.limits position typed field_error/> }
+    };
+    let common = (0..COMMON_SETTINGS).map(field).collect_view();
+    let rare = (COMMON_SETTINGS..SETTINGS.len()).map(field).collect_view();
+    view! {
+        <Form title="How the run begins" submit="Start again with these" view typed>
+            {common}
+            <details><summary>"Disks, messages and snapshots"</summary>{rare}</details>
+            <Rules typed/>
+        </Form>
+    }
 }
 
-/// The form. Submitting it starts a new run. Until then, the current run does not change.
-///
-/// With `only_timers`, it has just the two ends of the election timeout. That form is for lessons, so it is translated;
-/// the whole form is English.
+/// The form with the election timeout alone, for a task that needs other timers. It is translated, as lessons are.
 #[component]
-fn SettingsForm(
-    #[prop(into)] view: Signal<SettingsView>,
-    #[prop(optional)] only_timers: bool,
-) -> impl IntoView {
-    let dispatcher = use_dispatcher();
+pub fn TimerSettings() -> impl IntoView {
+    let view: Signal<SettingsView> =
+        use_run().view(Refresh::Event, |session| session.settings.clone()).into();
+    let typed = typed_settings(view);
+    let field = move |position: usize, name: &'static str| {
+        let field_error = Signal::derive(move || translated_timeout_error(error_of_field(view, position)));
+        view! { <Field name limits="ms" position typed field_error/> }
+    };
+    let shortest = field(ELECTION_TIMEOUT_MIN, t!("Election timeout, from"));
+    let longest = field(ELECTION_TIMEOUT_MAX, t!("upper end of a range" => "… to"));
+    let title = t!("The length of the timers");
+    let submit = t!("Use this timeout");
+    view! {
+        <div class="timer-settings highlighted">
+            <Form title submit view typed>{shortest}{longest}</Form>
+        </div>
+    }
+}
+
+/// Returns what the fields of a form hold. It begins with the run's settings, and follows them when they change.
+fn typed_settings(view: Signal<SettingsView>) -> RwSignal<TypedSettings> {
     let typed = RwSignal::new(view.read_untracked().typed.clone());
     effect(move || {
         let view = view.read();
@@ -48,43 +77,42 @@ fn SettingsForm(
             browser::focus_once_drawn(".settings [aria-invalid]");
         }
     });
+    typed
+}
+
+/// Returns the error of the setting at this position, or an empty text.
+fn error_of_field(view: Signal<SettingsView>, position: usize) -> String {
+    view.read().field_errors.get(position).cloned().unwrap_or_default()
+}
+
+/// The simulator's errors are English, so other languages get one general hint instead.
+fn translated_timeout_error(error: String) -> String {
+    if error.is_empty() || !is_translated() {
+        return error;
+    }
+    tr!(
+        "Type two numbers of milliseconds: the first longer than a heartbeat, the second at least as long and up to an hour."
+    )
+}
+
+/// A form around its fields. Submitting it starts a new run. Until then, the current run does not change.
+#[component]
+fn Form(
+    title: &'static str,
+    submit: &'static str,
+    view: Signal<SettingsView>,
+    typed: RwSignal<TypedSettings>,
+    children: Children,
+) -> impl IntoView {
+    let dispatcher = use_dispatcher();
     let begin = move |event: SubmitEvent| {
         event.prevent_default();
         dispatcher.send(Msg::ApplySettings(typed.get_untracked()));
     };
-    let is_shown =
-        move |setting: &Setting| !only_timers || setting.path.starts_with("config.election_timeout_ms");
-    let mut fields =
-        SETTINGS.iter().enumerate().filter(|(_, setting)| is_shown(setting)).map(|(position, setting)| {
-            let field_error = Signal::derive(move || match view.read().field_errors.get(position) {
-                // The simulator's errors are English, so a translated form shows one general hint instead.
-                Some(error) if !error.is_empty() && only_timers && is_translated() => tr!(
-                    "Type two numbers of milliseconds: the first longer than a heartbeat, the second at least as long and up to an hour."
-                ),
-                error => error.cloned().unwrap_or_default(),
-            });
-            let (name, limits) = if !only_timers {
-                (setting.name, setting.limits)
-            } else if setting.path.ends_with("[0]") {
-                // The timeout is a range, and the path of its lower end ends with `[0]`.
-                (t!("Election timeout, from"), "ms")
-            } else {
-                (t!("upper end of a range" => "… to"), "ms")
-            };
-            view! { <Field setting name limits position typed field_error/> }
-        });
-    let common = fields.by_ref().take(COMMON_SETTINGS).collect_view();
-    let rare = fields.collect_view();
-    let title = if only_timers { t!("The length of the timers") } else { "How the run begins" };
-    let submit = if only_timers { t!("Use this timeout") } else { "Start again with these" };
     view! {
         <form class="settings" aria-label=title on:submit=begin>
             <h2>{title}</h2>
-            {common}
-            {(!only_timers).then(|| view! {
-                <details><summary>"Disks, messages and snapshots"</summary>{rare}</details>
-                <Rules typed/>
-            })}
+            {children()}
             <p class="error" lang="en" role="alert">{move || view.read().error.clone()}</p>
             <button type="submit">{submit}</button>
         </form>
@@ -100,28 +128,33 @@ fn Rules(typed: RwSignal<TypedSettings>) -> impl IntoView {
         0 => "All rules of Raft are kept".to_owned(),
         some => format!("{} of Raft left out", plural(some as u64, "rule", "rules")),
     };
-    let rule = move |[name, about, section]: [&'static str; 3]| {
-        let is_kept = move || !typed.read().without.iter().any(|other| other == name);
-        let change = move |event| {
-            typed.update(|typed| {
-                typed.without.retain(|other| other != name);
-                if !event_target_checked(&event) {
-                    typed.without.push(name.to_owned());
-                }
-            });
-        };
-        view! {
-            <label title=section>
-                <input type="checkbox" autocomplete="off" prop:checked=is_kept on:change=change/>
-                {about}
-            </label>
-        }
-    };
+    let checkbox = move |rule| view! { <RuleCheckbox rule typed/> };
     view! {
         <details class="settings-rules" on:toggle=move |_| is_open.update(|is_open| *is_open = !*is_open)>
             <summary>{summary}</summary>
-            <Show when=move || is_open.get()>{rules::all().map(rule).collect_view()}</Show>
+            <Show when=move || is_open.get()>{rules::all().map(checkbox).collect_view()}</Show>
         </details>
+    }
+}
+
+/// A checkbox that is checked while the rule is kept.
+#[component]
+fn RuleCheckbox(rule: RuleText, typed: RwSignal<TypedSettings>) -> impl IntoView {
+    let RuleText { name, about, section } = rule;
+    let is_kept = move || !typed.read().without.iter().any(|other| other == name);
+    let change = move |event| {
+        typed.update(|typed| {
+            typed.without.retain(|other| other != name);
+            if !event_target_checked(&event) {
+                typed.without.push(name.to_owned());
+            }
+        });
+    };
+    view! {
+        <label title=section>
+            <input type="checkbox" autocomplete="off" prop:checked=is_kept on:change=change/>
+            {about}
+        </label>
     }
 }
 
@@ -129,9 +162,9 @@ fn Rules(typed: RwSignal<TypedSettings>) -> impl IntoView {
 /// the name.
 #[component]
 fn Field(
-    setting: &'static Setting,
     name: &'static str,
     limits: &'static str,
+    /// The position of the setting in `SETTINGS`.
     position: usize,
     typed: RwSignal<TypedSettings>,
     field_error: Signal<String>,
@@ -139,7 +172,7 @@ fn Field(
     let value = Memo::new(move |_| typed.read().values.get(position).cloned().unwrap_or_default());
     let set = move |value: String| typed.update(|typed| typed.values[position] = value);
     let is_invalid = move || (!field_error.read().is_empty()).then_some("true");
-    let input = if setting.is_switch {
+    let input = if SETTINGS[position].is_switch {
         view! {
             <input
                 type="checkbox"
