@@ -17,7 +17,7 @@ use std::sync::Arc;
 pub use self::branches::{Branch, BranchId, Branches, Origin, Parting, Place, parting};
 
 use crate::checked_run::Run;
-use crate::cluster::{Command, Event, Record, Setup};
+use crate::cluster::{Command, CommandError, Event, Record, Setup};
 use crate::scenario::Check;
 use mini_raft_protocol::time::Micros;
 
@@ -268,12 +268,18 @@ impl Timeline {
     /// # Errors
     /// Returns the reason if one of the commands is impossible. Then nothing changes, and the future stays.
     pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), String> {
+        self.try_act(commands, events).map_err(|error| error.to_string())
+    }
+
+    /// Like [`Timeline::act`], but returns the reason as a value.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn try_act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), CommandError> {
         let mut run = self.present.clone();
         run.forget_later_actions();
         let added = events.len();
-        if let Err(why) = run.act(commands, events) {
+        if let Err(error) = run.try_act(commands, events) {
             events.truncate(added);
-            return Err(why);
+            return Err(error);
         }
         self.give_up_future();
         self.present = run;

@@ -19,7 +19,7 @@ mod tests;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Body, EntryId, Index, Node, NodeId, RoleName, Switchable, Term};
 use mini_raft_sim::checked_run::Run;
-use mini_raft_sim::cluster::{Command, Machine, NetworkPayload, World};
+use mini_raft_sim::cluster::{Command, CommandError, Machine, NetworkPayload, World};
 use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::servers::{are_connected, log_of, reaches, running};
 
@@ -77,7 +77,7 @@ pub enum Refusal {
     /// The message does not wait, or none does.
     NotWaiting,
     /// The simulator refuses a command, for this reason.
-    Impossible(String),
+    Impossible(CommandError),
     /// The move does not reach its goal within the time or the messages of one move.
     TooLong,
 }

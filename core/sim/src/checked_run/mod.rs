@@ -14,7 +14,7 @@ use mini_raft_protocol::time::Micros;
 use pending::PendingSteps;
 
 use crate::check::Checks;
-use crate::cluster::{Command, Event, EventKind, Record, Setup, World};
+use crate::cluster::{Command, CommandError, Event, EventKind, Record, Setup, World};
 use crate::judge::{Judge, Standing};
 use crate::metrics::Metrics;
 use crate::scenario::{Check, Unmet};
@@ -238,6 +238,12 @@ impl Run {
     /// Returns the reason if a command is impossible. The commands before it have then been carried out, and are in the
     /// journal.
     pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), String> {
+        self.try_act(commands, events).map_err(|error| error.to_string())
+    }
+
+    /// Like [`Run::act`], but returns the reason as a value.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn try_act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), CommandError> {
         let mut last_deed = 0;
         for origin in &self.origins[..self.done] {
             if let StepOrigin::Person(number) = origin {
@@ -259,7 +265,12 @@ impl Run {
     }
 
     /// Carries out one command of the deed with this `number`, and adds it to the journal unless it is refused.
-    fn execute(&mut self, command: &Command, number: u64, events: &mut Vec<Event>) -> Result<(), String> {
+    fn execute(
+        &mut self,
+        command: &Command,
+        number: u64,
+        events: &mut Vec<Event>,
+    ) -> Result<(), CommandError> {
         let mut at = self.now();
         // A replay does the steps of a moment before its event queue. That queue has begun, so the command must move
         // to the next microsecond.
@@ -274,7 +285,7 @@ impl Run {
         self.world.advance_to(at);
         self.update_judges(at, &[]);
         let first = events.len();
-        self.world.command(command, events)?;
+        self.world.execute(command, events)?;
         Arc::make_mut(&mut self.steps).insert(self.done, (at, command.clone()));
         Arc::make_mut(&mut self.origins).insert(self.done, StepOrigin::Person(number));
         self.done += 1;
@@ -380,8 +391,9 @@ impl Run {
             StepOrigin::Scenario(step) => step,
             StepOrigin::Person(_) => self.done - 1,
         };
-        if let Err(why) = self.world.command(command, events) {
-            self.world.add_event(None, EventKind::Skipped { step, why }, events);
+        if let Err(error) = self.world.execute(command, events) {
+            let skipped = EventKind::Skipped { step, why: error.to_string(), error: Some(error) };
+            self.world.add_event(None, skipped, events);
         }
         Some(step)
     }
@@ -396,7 +408,7 @@ impl Run {
         for position in first..events.len() {
             let cause = events[position].seq;
             if let Some((step, why)) = self.pending.observe(&events[position], step) {
-                self.world.add_event(Some(cause), EventKind::Skipped { step, why }, events);
+                self.world.add_event(Some(cause), EventKind::Skipped { step, why, error: None }, events);
             }
             self.metrics.observe(&events[position]);
             for violation in self.checks.observe(&events[position]) {
@@ -496,7 +508,7 @@ mod tests {
         let skipped: Vec<_> = events
             .iter()
             .filter_map(|event| match &event.kind {
-                EventKind::Skipped { step, why } => Some((event.at, *step, why.as_str())),
+                EventKind::Skipped { step, why, .. } => Some((event.at, *step, why.as_str())),
                 _ => None,
             })
             .collect();

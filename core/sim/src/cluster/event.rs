@@ -8,6 +8,7 @@ use mini_raft_protocol::{Body, Entry, EntryId, Fact, HardState, Index, Message, 
 use serde::{Deserialize, Serialize};
 
 use super::command::Command;
+use super::command_error::CommandError;
 use super::event_json;
 use crate::kv::{self, ClientId, Op, Outcome};
 
@@ -34,7 +35,8 @@ pub struct Event {
 /// Traces, the feeds of real nodes and their recordings all have this JSON form: `ev` names the kind, and the other
 /// fields belong to it. Kinds that only a simulation can report are written, but never read.
 ///
-/// A new kind in traces also needs a line in `tests/src/reference_checker/format.rs`, and a row in `docs/formats.md`.
+/// A new kind in traces also needs its fields in `core/sim/src/trace/fields.rs`, a line in
+/// `tests/src/reference_checker/format.rs`, and a row in `docs/formats.md`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "ev", rename_all = "kebab-case")]
 pub enum EventKind {
@@ -210,6 +212,10 @@ pub enum EventKind {
         step: usize,
         /// What prevented the step, in words for the user.
         why: String,
+        /// The same as a value, if the step was impossible; `None` if a server refused it later.
+        #[doc(hidden)] // For the page only; not promised.
+        #[serde(skip)]
+        error: Option<CommandError>,
     },
     /// A check found a violation of a property of Raft.
     #[serde(skip_deserializing)]

@@ -7,6 +7,7 @@ use mini_raft_protocol::{HardState, Input, MembershipChange, NodeId, ProposalId,
 
 use super::client::QueuedOperation;
 use super::command::{Command, LinkTargets, MessageFilter, Target, TimerMove};
+use super::command_error::CommandError;
 use super::event::{DropReason, Endpoint, Event, EventKind};
 use super::machine::{EndedProcess, Machine, Status, WaitingInput};
 use super::messages::{Handling, Pattern};
@@ -21,26 +22,29 @@ const MACHINES_MAX: usize = 9;
 impl World {
     /// Carries out a command, or returns why it is impossible. Its event has the *resolved* command, in which a
     /// target such as "the leader" is replaced by the id of that node.
-    pub(super) fn execute(&mut self, command: &Command, events: &mut Vec<Event>) -> Result<(), String> {
+    pub(crate) fn execute(&mut self, command: &Command, events: &mut Vec<Event>) -> Result<(), CommandError> {
+        if self.playback.is_some() {
+            return Err(CommandError::Recording);
+        }
         match command {
             Command::Crash { node } => {
-                let id = self.find(*node)?;
+                let id = self.resolve(*node)?;
                 self.crash(id, events)
             }
             Command::Restart { node } => {
-                let id = self.find(*node)?;
+                let id = self.resolve(*node)?;
                 self.restart(id, events)
             }
             Command::Wipe { node } => {
-                let id = self.find(*node)?;
+                let id = self.resolve(*node)?;
                 self.wipe(id, events)
             }
             Command::Pause { node } => {
-                let id = self.find(*node)?;
+                let id = self.resolve(*node)?;
                 self.pause(id, events)
             }
             Command::Resume { node } => {
-                let id = self.find(*node)?;
+                let id = self.resolve(*node)?;
                 self.resume(id, events)
             }
             Command::Cut { from, to, both } => {
@@ -66,8 +70,8 @@ impl World {
             }
             Command::Partition { groups } => self.partition(groups, events),
             Command::Network { from, to, change } => {
-                let from = self.find_optional(*from)?;
-                let to = self.find_optional(*to)?;
+                let from = self.resolve_optional(*from)?;
+                let to = self.resolve_optional(*to)?;
                 self.network.change(from, to, change);
                 let resolved = Command::Network {
                     from: from.map(Target::Node),
@@ -78,7 +82,7 @@ impl World {
                 Ok(())
             }
             Command::Disk { node, sync, fails } => {
-                let id = self.find(*node)?;
+                let id = self.resolve(*node)?;
                 self.machine_mut(id).disk.set_fails(*fails);
                 if let Some(sync) = sync {
                     self.machine_mut(id).disk.set_sync_range(*sync);
@@ -88,9 +92,9 @@ impl World {
                 Ok(())
             }
             Command::Clock { node, rate } => {
-                let id = self.find(*node)?;
+                let id = self.resolve(*node)?;
                 if !(*rate > 0.0 && *rate <= CLOCK_RATE_MAX) {
-                    return Err("a clock runs at a rate above 0 and at most 100".to_owned());
+                    return Err(CommandError::ClockRateOutOfRange);
                 }
                 let now = self.now;
                 self.machine_mut(id).set_clock_rate(now, *rate);
@@ -100,7 +104,7 @@ impl World {
                 Ok(())
             }
             Command::Timeout { node } => {
-                let id = self.find(*node)?;
+                let id = self.resolve(*node)?;
                 self.time_out(id, events)
             }
             Command::Timers { how } => self.move_timers(*how, events),
@@ -112,7 +116,7 @@ impl World {
             Command::Request { client, op, to, once } => {
                 let queued = QueuedOperation {
                     op: op.clone(),
-                    to: self.find(*to)?,
+                    to: self.resolve(*to)?,
                     follows_leader: *to == Target::Leader,
                     once: *once,
                 };
@@ -120,12 +124,12 @@ impl World {
                 Ok(())
             }
             Command::Transfer { to } => {
-                let to = self.find(*to)?;
+                let to = self.resolve(*to)?;
                 self.transfer(to, events)
             }
             Command::Members { add, remove, learners } => self.change_members(add, remove, learners, events),
             Command::Snapshot { node } => {
-                let id = self.find(*node)?;
+                let id = self.resolve(*node)?;
                 self.snapshot_now(id, events)
             }
             Command::Hold(MessageFilter::UNLIMITED) if self.setup.may_wait() => {
@@ -146,10 +150,10 @@ impl World {
 
     /// Ends a server's process, and cancels its timer and its sync. If it was paused, the messages that waited for
     /// it are lost.
-    pub(super) fn crash(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
+    pub(super) fn crash(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), CommandError> {
         let machine = self.machine_mut(id);
         let Some(EndedProcess { lost, term, waiting }) = machine.end() else {
-            return Err(format!("{id} is down already"));
+            return Err(CommandError::AlreadyDown(id));
         };
         let slots = [machine.timer.take(), machine.sync.take()];
         for slot in slots.into_iter().flatten() {
@@ -166,10 +170,10 @@ impl World {
     }
 
     /// Starts a crashed server from its disk.
-    fn restart(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
+    fn restart(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), CommandError> {
         let machine = self.machine_mut(id);
         if machine.process.is_some() {
-            return Err(format!("{id} is not down"));
+            return Err(CommandError::RestartWhileUp(id));
         }
         let kind = EventKind::Restart {
             hard_state: machine.disk.hard_state(),
@@ -190,10 +194,10 @@ impl World {
         Ok(())
     }
 
-    fn wipe(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
+    fn wipe(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), CommandError> {
         let machine = self.machine_mut(id);
         if machine.process.is_some() {
-            return Err(format!("{id} is not down: only a crashed node loses its disk"));
+            return Err(CommandError::WipeWhileUp(id));
         }
         machine.disk.wipe();
         machine.unreported_votes.clear();
@@ -202,10 +206,10 @@ impl World {
         Ok(())
     }
 
-    fn pause(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
+    fn pause(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), CommandError> {
         let process = self.machine_mut(id).process.as_mut();
         let Some(process) = process.filter(|process| process.waiting.is_none()) else {
-            return Err(format!("{id} is not running"));
+            return Err(CommandError::NotRunning(id));
         };
         process.waiting = Some(Default::default());
         self.arm_timer(id);
@@ -214,10 +218,10 @@ impl World {
     }
 
     /// Lets a paused process go on, and passes it all that has arrived meanwhile, in order.
-    fn resume(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
+    fn resume(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), CommandError> {
         let process = self.machine_mut(id).process.as_mut();
         let Some(waiting) = process.and_then(|process| process.waiting.take()) else {
-            return Err(format!("{id} is not paused"));
+            return Err(CommandError::NotPaused(id));
         };
         self.emit(self.on(id, None), EventKind::Resume, events);
         for waiting in waiting {
@@ -232,15 +236,15 @@ impl World {
     }
 
     /// Cuts all links between different groups, and repairs those within a group.
-    fn partition(&mut self, groups: &[Vec<Target>], events: &mut Vec<Event>) -> Result<(), String> {
+    fn partition(&mut self, groups: &[Vec<Target>], events: &mut Vec<Event>) -> Result<(), CommandError> {
         let mut group_of: Vec<Option<usize>> = vec![None; self.machines.len()];
         let mut resolved: Vec<Vec<Target>> = Vec::new();
         for (group, targets) in groups.iter().enumerate() {
             let mut members = Vec::new();
             for target in targets {
-                let id = self.find(*target)?;
+                let id = self.resolve(*target)?;
                 if group_of[id.0 as usize].replace(group).is_some() {
-                    return Err(format!("{id} is named twice"));
+                    return Err(CommandError::NamedTwice(id));
                 }
                 members.push(id.into());
             }
@@ -260,18 +264,18 @@ impl World {
 
     /// Lets a server's election timer run out now. A leader has none; in a world that waits, it sends its heartbeats
     /// instead.
-    fn time_out(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
+    fn time_out(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), CommandError> {
         let machine = &self.machines[id.0 as usize];
         let has_timer = machine.node().is_some_and(|node| node.election_timer().is_some());
         if machine.status() != Status::Running {
-            return Err(format!("{id} is not running"));
+            return Err(CommandError::NotRunning(id));
         }
         if !has_timer && self.waits {
             self.send_heartbeats(id, events);
             return Ok(());
         }
         if !has_timer {
-            return Err(format!("{id} leads, and has no election timer"));
+            return Err(CommandError::LeaderHasNoTimer(id));
         }
         let local_now = machine.to_local(self.now);
         let cause = self.emit_fault(Command::Timeout { node: id.into() }, Some(id), events);
@@ -281,7 +285,11 @@ impl World {
     }
 
     /// Sets the election timers of all running servers, either far apart or to the same moment.
-    pub(super) fn move_timers(&mut self, how: TimerMove, events: &mut Vec<Event>) -> Result<(), String> {
+    pub(super) fn move_timers(
+        &mut self,
+        how: TimerMove,
+        events: &mut Vec<Event>,
+    ) -> Result<(), CommandError> {
         let with_timer: Vec<NodeId> = self
             .machines
             .iter()
@@ -290,7 +298,7 @@ impl World {
             .map(Machine::id)
             .collect();
         if with_timer.is_empty() {
-            return Err("no election timer is running".to_owned());
+            return Err(CommandError::NoTimerRunning);
         }
         let cause = self.emit_fault(Command::Timers { how }, None, events);
         let count = with_timer.len() as u64;
@@ -318,13 +326,13 @@ impl World {
         links.map(|(_, _, link)| link.latency.1).max().unwrap_or_default()
     }
 
-    fn transfer(&mut self, to: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
-        let leader = self.find(Target::Leader)?;
+    fn transfer(&mut self, to: NodeId, events: &mut Vec<Event>) -> Result<(), CommandError> {
+        let leader = self.resolve(Target::Leader)?;
         if leader == to {
-            return Err(format!("{to} leads already"));
+            return Err(CommandError::AlreadyLeader(to));
         }
         if !self.runs(leader) {
-            return Err(format!("{leader} leads, but is not running"));
+            return Err(CommandError::LeaderPaused(leader));
         }
         let cause = self.emit_fault(Command::Transfer { to: to.into() }, Some(leader), events);
         self.drive(leader, Input::TransferLeadership(to), Some(cause), events);
@@ -338,18 +346,18 @@ impl World {
         remove: &[Target],
         learners: &[Target],
         events: &mut Vec<Event>,
-    ) -> Result<(), String> {
-        let leader = self.find(Target::Leader)?;
+    ) -> Result<(), CommandError> {
+        let leader = self.resolve(Target::Leader)?;
         if !self.runs(leader) {
-            return Err(format!("{leader} leads, but is not running"));
+            return Err(CommandError::LeaderPaused(leader));
         }
         let mut machine_count = self.machines.len();
         let change = MembershipChange {
-            add: self.find_or_reserve(add, &mut machine_count)?,
-            learners: self.find_or_reserve(learners, &mut machine_count)?,
+            add: self.resolve_or_reserve(add, &mut machine_count)?,
+            learners: self.resolve_or_reserve(learners, &mut machine_count)?,
             remove: remove
                 .iter()
-                .map(|target| self.find_with_reserved(*target, machine_count))
+                .map(|target| self.resolve_with_reserved(*target, machine_count))
                 .collect::<Result<_, _>>()?,
         };
         let command = Command::Members {
@@ -370,23 +378,27 @@ impl World {
 
     /// Returns the nodes that these targets stand for. A target with the next unused id reserves a new machine, by
     /// raising `machine_count`. The caller creates these machines once it knows that the whole command is valid.
-    fn find_or_reserve(&self, targets: &[Target], machine_count: &mut usize) -> Result<Vec<NodeId>, String> {
+    fn resolve_or_reserve(
+        &self,
+        targets: &[Target],
+        machine_count: &mut usize,
+    ) -> Result<Vec<NodeId>, CommandError> {
         let mut ids = Vec::new();
         for &target in targets {
             let next_unused = Target::Node(NodeId(*machine_count as u32));
             if target == next_unused && *machine_count < MACHINES_MAX {
                 *machine_count += 1;
             }
-            ids.push(self.find_with_reserved(target, *machine_count)?);
+            ids.push(self.resolve_with_reserved(target, *machine_count)?);
         }
         Ok(ids)
     }
 
-    /// Like `find`, but accepts every id below `machine_count`, even if its machine does not exist yet.
-    fn find_with_reserved(&self, target: Target, machine_count: usize) -> Result<NodeId, String> {
+    /// Like `resolve`, but accepts every id below `machine_count`, even if its machine does not exist yet.
+    fn resolve_with_reserved(&self, target: Target, machine_count: usize) -> Result<NodeId, CommandError> {
         match target {
             Target::Node(id) if (id.0 as usize) < machine_count => Ok(id),
-            _ => self.find(target),
+            _ => self.resolve(target),
         }
     }
 
@@ -400,16 +412,16 @@ impl World {
         self.start(id, Some(cause), events);
     }
 
-    fn snapshot_now(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), String> {
+    fn snapshot_now(&mut self, id: NodeId, events: &mut Vec<Event>) -> Result<(), CommandError> {
         if !self.runs(id) {
-            return Err(format!("{id} is not running"));
+            return Err(CommandError::NotRunning(id));
         }
         if !self.has_applied_since_snapshot(id) {
-            return Err(format!("{id} has applied nothing since its last snapshot"));
+            return Err(CommandError::NothingToSnapshot(id));
         }
         let node = self.machines[id.0 as usize].node();
         if node.is_some_and(|node| node.applied_configuration().voters().is_empty()) {
-            return Err(format!("{id} has not applied a list of members yet, which a snapshot needs"));
+            return Err(CommandError::NoConfigurationApplied(id));
         }
         let cause = self.emit_fault(Command::Snapshot { node: id.into() }, Some(id), events);
         self.take_snapshot(id, Some(cause), events);
@@ -423,15 +435,15 @@ impl World {
         handling: Handling,
         filter: &MessageFilter,
         events: &mut Vec<Event>,
-    ) -> Result<(), String> {
-        let from = self.find_optional(filter.from)?;
-        let to = self.find_optional(filter.to)?;
+    ) -> Result<(), CommandError> {
+        let from = self.resolve_optional(filter.from)?;
+        let to = self.resolve_optional(filter.to)?;
         let resolved =
             MessageFilter { from: from.map(Target::Node), to: to.map(Target::Node), ..filter.clone() };
         if let Some(message) = filter.id {
             let flight = self.flights.get(&message);
             if !flight.is_some_and(|flight| handling.concerns(flight)) {
-                return Err(format!("message {message} is not under way"));
+                return Err(CommandError::MessageNotUnderWay(message));
             }
         }
         let pattern = Pattern { kind: filter.kind, from, to };
@@ -492,17 +504,17 @@ impl World {
         self.emit(origin, EventKind::Fault(resolved), events)
     }
 
-    fn resolve_link(&self, link: LinkTargets) -> Result<(NodeId, NodeId), String> {
-        let from = self.find(link.from)?;
-        let to = self.find(link.to)?;
+    fn resolve_link(&self, link: LinkTargets) -> Result<(NodeId, NodeId), CommandError> {
+        let from = self.resolve(link.from)?;
+        let to = self.resolve(link.to)?;
         if from == to {
-            return Err(format!("{from} has no link to itself"));
+            return Err(CommandError::LinkToItself(from));
         }
         Ok((from, to))
     }
 
-    fn find_optional(&self, target: Option<Target>) -> Result<Option<NodeId>, String> {
-        target.map(|target| self.find(target)).transpose()
+    fn resolve_optional(&self, target: Option<Target>) -> Result<Option<NodeId>, CommandError> {
+        target.map(|target| self.resolve(target)).transpose()
     }
 
     /// Returns the node that a target stands for at this moment.
@@ -510,15 +522,17 @@ impl World {
     /// # Errors
     /// Returns the reason if there is no such node, for example because there is no leader.
     pub fn find(&self, target: Target) -> Result<NodeId, String> {
+        self.resolve(target).map_err(|error| error.to_string())
+    }
+
+    fn resolve(&self, target: Target) -> Result<NodeId, CommandError> {
         match target {
-            Target::Node(id) => self.machine(id).map(Machine::id).ok_or_else(|| format!("there is no {id}")),
-            Target::Leader => self.leader().ok_or_else(|| "there is no leader".to_owned()),
-            Target::Follower => self
-                .first_running(&[RoleName::Follower])
-                .ok_or_else(|| "there is no running follower".to_owned()),
+            Target::Node(id) => self.machine(id).map(Machine::id).ok_or(CommandError::NoSuchNode(id)),
+            Target::Leader => self.leader().ok_or(CommandError::NoLeader),
+            Target::Follower => self.first_running(&[RoleName::Follower]).ok_or(CommandError::NoFollower),
             Target::Candidate => self
                 .first_running(&[RoleName::Candidate, RoleName::PreCandidate])
-                .ok_or_else(|| "there is no running candidate".to_owned()),
+                .ok_or(CommandError::NoCandidate),
         }
     }
 

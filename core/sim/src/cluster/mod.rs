@@ -16,6 +16,7 @@ pub mod world;
 
 mod client_retry;
 mod clock;
+mod command_error;
 mod driver;
 pub(crate) mod event_json;
 mod event_queue;
@@ -28,6 +29,8 @@ mod waiting;
 
 pub use client::{Client, Finished, Operation};
 pub use command::{Command, Target};
+#[doc(hidden)] // For the page only; not promised.
+pub use command_error::CommandError;
 pub use disk::Disk;
 pub use event::{DropReason, Endpoint, Event, EventKind, NetworkPayload, Payload};
 pub use initial::{Initial, InitialDisk, InitialEntry, InitialError};

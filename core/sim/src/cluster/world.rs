@@ -145,10 +145,7 @@ impl World {
     /// Returns the reason if the command is impossible, for example because there is no leader. Nothing has changed
     /// then.
     pub fn command(&mut self, command: &Command, events: &mut Vec<Event>) -> Result<(), String> {
-        if self.playback.is_some() {
-            return Err("this run replays a recording, so nothing can be changed in it".to_owned());
-        }
-        self.execute(command, events)
+        self.execute(command, events).map_err(|error| error.to_string())
     }
 
     /// Shares memory between the equal parts of the servers' logs. This saves memory if a clone of the world is kept

@@ -21,7 +21,7 @@ use self::history::{Action, Change, History};
 use super::Timeline;
 use super::rewrite::{Moment, shared_start};
 use crate::checked_run::{Deed, JournalStep};
-use crate::cluster::{Command, Event};
+use crate::cluster::{Command, CommandError, Event};
 
 /// Maximum number of branches, including the present one. Beyond it, the branch that was left longest ago is removed,
 /// preferably one without a name.
@@ -179,16 +179,28 @@ impl Branches {
     /// Returns the reason if one of the commands is impossible. Then nothing changes.
     pub fn act_in(
         &mut self,
-        mut past: Timeline,
+        past: Timeline,
         branch: BranchId,
         commands: &[Command],
         events: &mut Vec<Event>,
     ) -> Result<(), String> {
+        self.try_act_in(past, branch, commands, events).map_err(|error| error.to_string())
+    }
+
+    /// Like [`Branches::act_in`], but returns the reason as a value.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn try_act_in(
+        &mut self,
+        mut past: Timeline,
+        branch: BranchId,
+        commands: &[Command],
+        events: &mut Vec<Event>,
+    ) -> Result<(), CommandError> {
         if commands.is_empty() {
             return Ok(());
         }
         let mut before = Moment::of(past.present());
-        past.act(commands, events)?;
+        past.try_act(commands, events)?;
         let history =
             self.aside.iter().find(|other| other.branch.id == branch).unwrap_or(&self.present).history();
         // The branch may have changed since, so that it no longer has that moment. Undo must not skip its next step.

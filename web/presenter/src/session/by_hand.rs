@@ -3,7 +3,7 @@
 use mini_raft_core::kv::Op;
 use mini_raft_core::raft::{Node, NodeId, RoleName};
 use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Command, Status, World};
+use mini_raft_core::sim::{Command, CommandError, Status, World};
 use mini_raft_course::attempt::Action;
 use mini_raft_course::moves::by_hand::{END_WAITING, GAP, let_it_run, resume};
 use mini_raft_course::moves::made::{Made, is_main};
@@ -23,8 +23,8 @@ pub(super) enum Refused {
     Move(Refusal),
     /// An action does not stand for a move, or stands for one that is too big for the task.
     Action(Phrase),
-    /// The simulator's reason, in English.
-    Command(String),
+    /// The simulator refuses one of the move's commands.
+    Command(CommandError),
     /// A rule of a lesson, as its file has it.
     Forbidden(String),
 }
@@ -189,7 +189,7 @@ impl PageSession {
         self.refused_move.as_ref().map(|refused| match refused {
             Refused::Move(refusal) => by_hand::refusal(refusal.clone()),
             Refused::Action(why) => why.to_string(),
-            Refused::Command(why) => of_command(why),
+            Refused::Command(error) => of_command(*error),
             Refused::Forbidden(why) => self.course.words(self.run(), why).to_owned(),
         })
     }
@@ -260,7 +260,7 @@ impl PageSession {
             past.seek(at, &mut Vec::new());
             player
                 .run
-                .edit(|branches, events| branches.act_in(past, branches.current().id, &commands, events))
+                .edit(|branches, events| branches.try_act_in(past, branches.current().id, &commands, events))
                 .map_err(Refused::Command)?;
             player.enter_branch(at);
         }

@@ -60,6 +60,10 @@ impl TestRun {
         (sample, leader)
     }
 
+    pub(crate) fn run(&self) -> &Run {
+        &self.run
+    }
+
     pub(crate) fn world(&self) -> &World {
         self.run.world()
     }

@@ -97,7 +97,7 @@ pub(crate) fn refusal(refusal: Refusal) -> String {
             "{node} is a learner. It gets entries once the leader has committed an entry of its own term."
         ),
         Refusal::NotWaiting => tr!("That message is not waiting."),
-        Refusal::Impossible(why) => full_stop(&capital(of_command(&why))),
+        Refusal::Impossible(error) => full_stop(&capital(of_command(error))),
         Refusal::TooLong => tr!("That is too much for one move. Take a smaller step, or let it run."),
     }
 }

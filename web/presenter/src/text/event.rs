@@ -170,8 +170,10 @@ fn sentence(event: &Event) -> Sentence {
             };
             detailed(brief, details)
         }
-        EventKind::Skipped { step, why } => {
-            detailed(tr!("Step {step} of the scenario is skipped", step = step + 1), refusal::of_command(why))
+        EventKind::Skipped { step, why, error } => {
+            // A server's later refusal exists only in English.
+            let why = error.map_or_else(|| why.clone(), refusal::of_command);
+            detailed(tr!("Step {step} of the scenario is skipped", step = step + 1), why)
         }
         EventKind::Violation(violation) => {
             plain(tr!("{property} is violated", property = property(violation.property)))

@@ -1,9 +1,9 @@
 //! Why a server or the simulator refuses something, as clauses. `core` says the same in English, for programs.
 
 use mini_raft_core::raft::{Refusal, TransferFailure};
+use mini_raft_core::sim::CommandError;
 
 use super::enumerated;
-use crate::i18n::in_english;
 use crate::tr;
 
 /// Says why a leader does not change the members.
@@ -36,105 +36,128 @@ pub(super) fn of_transfer(why: TransferFailure) -> String {
     }
 }
 
-/// Translates why the simulator cannot do a command. The stable API returns errors as strings, so this is the one
-/// place that compares the page's words: it looks for the sentence that reads the same. Any other reason stays English.
-pub fn of_command(english: &str) -> String {
-    // Traces keep their words, and the page says what its stage shows.
-    let english = english
-        .replace(": only a crashed node loses its disk", ", so it cannot lose its disk")
-        .replace("leads, but is not running", "leads, but is paused")
-        .replace("is not running", "is down or paused");
-    // A reason names at most one server or message, as in `node-2` or `17`.
-    let subject = english.split(' ').find(|word| word.ends_with(char::is_numeric)).unwrap_or_default();
-    let reasons = || command_reasons(subject, subject);
-    let found = in_english(reasons).into_iter().zip(reasons()).find(|(original, _)| *original == english);
-    found.map_or(english, |(_, translation)| translation)
-}
-
-/// Returns the simulator's reasons about this server or this message, in the present language and in a fixed order.
-fn command_reasons(server: &str, id: &str) -> [String; 15] {
-    [
-        tr!("{server} is down already"),
-        tr!("{server} is not down"),
-        tr!("{server} is not down, so it cannot lose its disk"),
-        tr!("{server} is down or paused"),
-        tr!("{server} is not paused"),
-        tr!("{server} leads, and has no election timer"),
-        tr!("{server} leads already"),
-        tr!("{server} leads, but is paused"),
-        tr!("{server} has applied nothing since its last snapshot"),
-        tr!("message {id} is not under way"),
-        tr!("no election timer is running"),
-        tr!("there is no leader"),
-        tr!("there is no running follower"),
-        tr!("there is no running candidate"),
-        tr!("{server} has not applied a list of members yet, which a snapshot needs"),
-    ]
+/// Says why the simulator cannot do a command. Where a trace has "not running", the page says what its stage shows.
+pub fn of_command(error: CommandError) -> String {
+    match error {
+        CommandError::AlreadyDown(server) => tr!("{server} is down already"),
+        CommandError::RestartWhileUp(server) => tr!("{server} is not down"),
+        CommandError::WipeWhileUp(server) => tr!("{server} is not down, so it cannot lose its disk"),
+        CommandError::NotRunning(server) => tr!("{server} is down or paused"),
+        CommandError::NotPaused(server) => tr!("{server} is not paused"),
+        CommandError::LeaderHasNoTimer(server) => tr!("{server} leads, and has no election timer"),
+        CommandError::AlreadyLeader(server) => tr!("{server} leads already"),
+        CommandError::LeaderPaused(server) => tr!("{server} leads, but is paused"),
+        CommandError::NothingToSnapshot(server) => {
+            tr!("{server} has applied nothing since its last snapshot")
+        }
+        CommandError::MessageNotUnderWay(id) => tr!("message {id} is not under way"),
+        CommandError::NoTimerRunning => tr!("no election timer is running"),
+        CommandError::NoLeader => tr!("there is no leader"),
+        CommandError::NoFollower => tr!("there is no running follower"),
+        CommandError::NoCandidate => tr!("there is no running candidate"),
+        CommandError::NoConfigurationApplied(server) => {
+            tr!("{server} has not applied a list of members yet, which a snapshot needs")
+        }
+        // These are rare on the page, and stay English.
+        CommandError::Recording
+        | CommandError::NoSuchNode(_)
+        | CommandError::NamedTwice(_)
+        | CommandError::LinkToItself(_)
+        | CommandError::ClockRateOutOfRange => error.to_string(),
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use mini_raft_core::raft::NodeId;
+    use mini_raft_core::run::Run;
     use mini_raft_core::sim::command::{MessageFilter, TimerMove};
     use mini_raft_core::sim::{Command, Machine, Setup, Target};
-    use serde_json::{Map, json};
+    use mini_raft_core::time::Micros;
+    use serde_json::json;
 
     use super::*;
     use crate::i18n::{Catalogue, set_catalogue};
     use crate::test_support::test_run::{TestRun, other_than};
+    use crate::text;
+
+    /// Chooses a language that has only this sentence, and puts it between ¡ and !.
+    fn translate_only(sentence: &str) {
+        let messages = json!({ sentence: [format!("¡{sentence}!")] });
+        set_catalogue(Catalogue::read(&json!({ "plurals": [], "messages": messages }).to_string()));
+    }
+
+    /// Returns why the last of these commands is refused.
+    fn refusal(sample: &TestRun, commands: &[Command]) -> String {
+        of_command(sample.run().clone().try_act(commands, &mut Vec::new()).unwrap_err())
+    }
 
     #[test]
     fn each_refusal_of_the_simulator_is_translated_with_its_server() {
-        let keys = command_reasons("{server}", "{id}");
-        let messages = Map::from_iter(keys.map(|key| (key.clone(), json!([format!("¡{key}!")]))));
-        set_catalogue(Catalogue::read(&json!({ "plurals": [], "messages": messages }).to_string()));
-
-        let (run, leader) = TestRun::with_entry();
-        let (node, follower) = (Target::Node(leader), Target::Node(other_than(leader, 1)));
-        let crash = |step| Command::Crash { node: other_than(leader, step).into() };
-        let crash_all = [0, 1, 2, 3, 4].map(crash);
+        let (sample, leader) = TestRun::with_entry();
+        let node = Target::Node(leader);
+        let follower = Target::Node(other_than(leader, 1));
+        let crash = |node| Command::Crash { node };
+        let crash_all = [0, 1, 2, 3, 4].map(|id| crash(NodeId(id).into()));
         let missing = MessageFilter { id: Some(99_999), kind: None, from: None, to: None, count: 1 };
-        let cases: [(&[Command], Command); 14] = [
-            (&[crash(0)], crash(0)),
-            (&[], Command::Restart { node }),
-            (&[], Command::Wipe { node }),
-            (&[crash(0)], Command::Pause { node }),
-            (&[], Command::Resume { node }),
-            (&[], Command::Timeout { node }),
-            (&[], Command::Transfer { to: node }),
-            (&[Command::Pause { node }], Command::Transfer { to: follower }),
-            (&[Command::Snapshot { node }], Command::Snapshot { node }),
-            (&[], Command::Drop(missing)),
-            (&crash_all, Command::Timers { how: TimerMove::Spread }),
-            (&crash_all, Command::Crash { node: Target::Leader }),
-            (&crash_all, Command::Crash { node: Target::Follower }),
-            (&[], Command::Crash { node: Target::Candidate }),
+        let cases: [(&[Command], Command, &str); 14] = [
+            (&[crash(node)], crash(node), "{server} is down already"),
+            (&[], Command::Restart { node }, "{server} is not down"),
+            (&[], Command::Wipe { node }, "{server} is not down, so it cannot lose its disk"),
+            (&[crash(node)], Command::Pause { node }, "{server} is down or paused"),
+            (&[], Command::Resume { node }, "{server} is not paused"),
+            (&[], Command::Timeout { node }, "{server} leads, and has no election timer"),
+            (&[], Command::Transfer { to: node }, "{server} leads already"),
+            (&[Command::Pause { node }], Command::Transfer { to: follower }, "{server} leads, but is paused"),
+            (
+                &[Command::Snapshot { node }],
+                Command::Snapshot { node },
+                "{server} has applied nothing since its last snapshot",
+            ),
+            (&[], Command::Drop(missing), "message {id} is not under way"),
+            (&crash_all, Command::Timers { how: TimerMove::Spread }, "no election timer is running"),
+            (&crash_all, crash(Target::Leader), "there is no leader"),
+            (&crash_all, crash(Target::Follower), "there is no running follower"),
+            (&[], crash(Target::Candidate), "there is no running candidate"),
         ];
-        let refusals = cases.map(|(before, refused)| {
-            let mut world = run.world().clone();
-            for command in before {
-                world.command(command, &mut Vec::new()).expect("it can be done");
-            }
-            of_command(&world.command(&refused, &mut Vec::new()).unwrap_err())
-        });
-        let [reasons @ .., _] = command_reasons(&leader.to_string(), "99999");
-        assert_eq!(refusals, reasons);
-        let [.., of_joining_server] = command_reasons("node-5", "");
-        assert_eq!(of_command(&refusal_of_a_joining_servers_snapshot()), of_joining_server);
-        assert!(refusals.iter().all(|it| it.starts_with('¡')), "{refusals:?}");
-        assert_eq!(of_command("node-1 is named twice"), "node-1 is named twice");
+        for (before, refused, sentence) in cases {
+            translate_only(sentence);
+            let filled = sentence.replace("{server}", &leader.to_string()).replace("{id}", "99999");
+            assert_eq!(refusal(&sample, &[before, &[refused]].concat()), format!("¡{filled}!"));
+        }
+        let twice = Command::Partition { groups: vec![vec![node, node]] };
+        assert_eq!(refusal(&sample, &[twice]), format!("{leader} is named twice"));
     }
 
-    fn refusal_of_a_joining_servers_snapshot() -> String {
+    #[test]
+    fn a_joining_server_takes_no_snapshot_before_it_knows_the_members() {
         let mut setup = Setup::default();
         setup.config.max_entries_per_append = 1;
-        let mut run = TestRun::new(setup);
-        run.run_for(1_000);
+        let mut sample = TestRun::new(setup);
+        sample.run_for(1_000);
         let joining = NodeId(5);
-        run.command(Command::Members { add: vec![joining.into()], remove: Vec::new(), learners: Vec::new() });
-        run.run_until(|world| {
+        sample.command(Command::Members {
+            add: vec![joining.into()],
+            remove: Vec::new(),
+            learners: Vec::new(),
+        });
+        sample.run_until(|world| {
             world.machine(joining).and_then(Machine::node).is_some_and(|node| node.last_applied().0 > 0)
         });
-        run.world().clone().command(&Command::Snapshot { node: joining.into() }, &mut Vec::new()).unwrap_err()
+        translate_only("{server} has not applied a list of members yet, which a snapshot needs");
+        assert_eq!(
+            refusal(&sample, &[Command::Snapshot { node: joining.into() }]),
+            "¡node-5 has not applied a list of members yet, which a snapshot needs!"
+        );
+    }
+
+    #[test]
+    fn the_reason_for_a_skipped_step_is_translated() {
+        translate_only("{server} is not paused");
+        let steps = vec![(Micros(10), Command::Resume { node: NodeId(2).into() })];
+        let mut events = Vec::new();
+        Run::new(Setup::default(), steps, &mut events).run_until(Micros(10), &mut events);
+        let sentence = text::event(events.last().expect("the step has an event"));
+        assert!(sentence.contains("¡node-2 is not paused!"), "{sentence}");
     }
 }

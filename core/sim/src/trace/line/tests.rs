@@ -376,7 +376,7 @@ fn an_event_without_a_node_has_no_leading_node_field() {
             r#"fault,"do":"transfer","to":"leader"}"#,
         ),
         (
-            elsewhere(EventKind::Skipped { step: 2, why: "there is no leader".to_owned() }),
+            elsewhere(EventKind::Skipped { step: 2, why: "there is no leader".to_owned(), error: None }),
             r#"skipped,"step":2,"why":"there is no leader"}"#,
         ),
         (

@@ -146,7 +146,7 @@ impl PageSession {
                 draft.seek(at, events);
             }
         }
-        draft.act(commands, events).map_err(|why| of_command(&why))?;
+        draft.try_act(commands, events).map_err(of_command)?;
         if has_scripted_client && !self.shows_lesson() {
             play_scenario::stop_client(draft);
         }

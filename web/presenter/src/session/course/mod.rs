@@ -228,8 +228,8 @@ impl Course {
             match open.demo.as_mut()?.take_step(player.run.now()) {
                 DemoStep::Play { until, speed } => return Some((until, speed / open.usual_speed)),
                 DemoStep::Execute(command) => {
-                    if let Err(why) = player.execute(&[command]) {
-                        player.notices.refuse(of_command(&why));
+                    if let Err(error) = player.execute(&[command]) {
+                        player.notices.refuse(of_command(error));
                     }
                 }
                 DemoStep::End => {

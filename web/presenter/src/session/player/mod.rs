@@ -15,7 +15,7 @@ mod switch_run;
 
 use mini_raft_core::play::judge;
 use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Command, Event};
+use mini_raft_core::sim::{Command, CommandError, Event};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::{Timeline, parting};
 
@@ -257,11 +257,11 @@ impl Player {
     }
 
     /// Executes commands as one step of undo. In the past, this begins a branch. Returns whether it did, or why a
-    /// command is impossible, in English.
-    pub(super) fn execute(&mut self, commands: &[Command]) -> Result<bool, String> {
+    /// command is impossible.
+    pub(super) fn execute(&mut self, commands: &[Command]) -> Result<bool, CommandError> {
         let mut draft = self.run.branches().draft();
         let mut events = Vec::new();
-        draft.act(commands, &mut events)?;
+        draft.try_act(commands, &mut events)?;
         Ok(self.commit(draft, events))
     }
 
