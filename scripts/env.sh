@@ -35,7 +35,7 @@ BINARYEN_VERSION=$(npm_version binaryen)
 has_version() {
     local said
     said=$("$1" --version 2>/dev/null) || return 1
-    case " $said " in
+    case " ${said//$'\n'/ } " in
         *" $2 "* | *" ${2%.0.0} "*) return 0 ;;
         *) return 1 ;;
     esac
