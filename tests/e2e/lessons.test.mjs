@@ -152,9 +152,48 @@ pageTest("A task names what it forbids, and the menu gives the reason", { fragme
 pageTest("A step can be done by hand, also on a projector", { fragment: "#lesson=3.1&projector" }, async ({ page }) => {
   await page.locator("[data-projector]").waitFor();
   await choose(page, "node-0", "Isolate");
-  await play(page);
   await page.locator(`${CURRENT_PAGE}[aria-label="Step 1, page 2"]`).waitFor();
   await paused(page);
+});
+
+pageTest("A click on a server or an entry chooses it as an answer", { fragment: "#lesson=1.2" }, async ({ page, openPage }) => {
+  await press(page, "That is my prediction");
+  await says(page, "Choose an answer first.");
+  for (const node of ["node-0", "node-4"]) await page.locator(`[data-node="${node}"]`).click();
+  assert.deepEqual(await page.locator(".node:has(.node-chosen)").evaluateAll((nodes) => nodes.map((node) => node.dataset.node)), ["node-4"]);
+  assert.ok(await card(page).getByLabel("node-4", { exact: true }).isChecked());
+  assert.equal(await menu(page, "node-4").count(), 0);
+
+  await openPage("#questions=1.4");
+  await page.locator('[data-log][aria-selected="false"]').last().click();
+  assert.ok(await card(page).getByRole("checkbox").last().isChecked());
+  await card(page).getByRole("checkbox").last().uncheck();
+  assert.equal(await page.locator('[data-log][aria-selected="true"]').count(), 0);
+});
+
+pageTest("A double click or tap turns one page, and the tab Learn leads to the course", { fragment: "#lesson=1.5", hasTouch: true }, async ({ page }) => {
+  await choose(page, "node-3", "Time out");
+  await proceed(page);
+  await says(page, "Solved.");
+  await page.locator(".lesson-next").dblclick();
+  await frame(page);
+  assert.equal(await kind(page), "idea");
+
+  await press(page, "Back");
+  // The taps bring their own times, so that a slow machine does not part them.
+  const { x, y, width, height } = await page.locator(".lesson-next").boundingBox();
+  const client = await page.context().newCDPSession(page);
+  const start = Date.now() / 1000;
+  for (const [position, type] of ["touchStart", "touchEnd", "touchStart", "touchEnd"].entries()) {
+    const touchPoints = type === "touchStart" ? [{ x: x + width / 2, y: y + height / 2 }] : [];
+    await client.send("Input.dispatchTouchEvent", { type, touchPoints, timestamp: start + position * 0.06 });
+    if (type === "touchEnd") await frame(page);
+  }
+  await frame(page);
+  assert.equal(await kind(page), "idea");
+
+  await switchView(page, "Learn");
+  await course(page).waitFor();
 });
 
 pageTest("A link is cut in one direction without the laboratory", { fragment: "#lesson=10.5" }, async ({ page }) => {

@@ -22,7 +22,7 @@ use crate::panels::course::{Course, Ending};
 use crate::panels::faq::Faq;
 use crate::panels::handout::Handout;
 use crate::panels::help::Help;
-use crate::panels::lesson::{Lesson, SkipToLesson, UnsentAnswer, provide_lesson};
+use crate::panels::lesson::{Lesson, SkipToLesson, provide_lesson};
 use crate::panels::logs_column::LogsColumn;
 use crate::panels::message_log::{Findings, Line, MessageLogSide};
 use crate::panels::notice::Notice;
@@ -100,6 +100,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         browser::follow_focus();
         browser::explain_terms();
         browser::submit_forms();
+        browser::ignore_second_clicks();
         keyboard::listen();
         view! { <Page news=announcement/> }
     });
@@ -120,7 +121,6 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
         shows_panels || before == Some(&true)
     });
     open_files(shows_panels);
-    provide_context(UnsentAnswer::default());
     let language = expect_context::<LanguageChoice>().shown;
     view! {
         <For each=move || [language.get()] key=String::clone let:_>

@@ -99,6 +99,18 @@ impl Syllabus {
         false
     }
 
+    /// Whether this question comes again because the student has answered it wrongly.
+    pub fn was_missed(&self, unit: Unit) -> bool {
+        match unit {
+            Unit::Question { sheet, question } => {
+                self.sheets().get(sheet).is_some_and(|(_, own)| question >= own.questions.len())
+            }
+            Unit::Practice(number) => self.progress.series(Series::Practice).1.contains(&number),
+            Unit::Decision(number) => self.progress.series(Series::Decisions).1.contains(&number),
+            Unit::Lesson(_) | Unit::Own => false,
+        }
+    }
+
     /// The progress in each question of a sheet.
     pub fn answers(&self, sheet: usize) -> Vec<LessonProgress> {
         let stem = self.sheets()[sheet].0;

@@ -17,7 +17,7 @@ pub fn submit_forms() {
         let Some(form) = submitted_by(&click) else { return };
         click.prevent_default();
         if let Ok(submit) = Event::new("submit")
-            && form.report_validity()
+            && (form.no_validate() || form.report_validity())
         {
             let _ = form.dispatch_event(&submit);
         }

@@ -5,6 +5,7 @@
 
 mod address;
 mod clipboard;
+mod double_click;
 mod files;
 mod first_sight;
 mod focus;
@@ -34,6 +35,7 @@ pub use self::address::{
     push_entry, replace_entry, show_link,
 };
 pub use self::clipboard::copy;
+pub use self::double_click::ignore_second_clicks;
 pub use self::files::{download, on_file};
 pub use self::first_sight::FirstSight;
 pub use self::focus::{

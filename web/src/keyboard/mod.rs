@@ -152,7 +152,12 @@ fn perform(
         KeyAction::Send(msg) => {
             // The focus follows the selection, so that the next letter and the next Tab start from there.
             match msg {
-                Msg::Selection(SelectionMsg::Select(Selection::Node(node))) => focus_by_digit(node),
+                Msg::Selection(SelectionMsg::Select(server @ Selection::Node(node))) => {
+                    focus_by_digit(node);
+                    if shared.answer.choose(server) {
+                        return;
+                    }
+                }
                 Msg::Selection(SelectionMsg::StepMessage(_)) => {
                     browser::focus_once_drawn(".message-card:not(:focus-within)")
                 }

@@ -11,6 +11,7 @@ pub mod preferences;
 mod progress;
 mod run_handle;
 mod shared_views;
+mod unsent_answer;
 
 pub use deduplicated::deduplicated;
 pub use dialog::{Dialog, Dialogs, use_dialogs};
@@ -25,3 +26,4 @@ pub use preferences::{
 pub use progress::keep_progress;
 pub use run_handle::{Refresh, RunHandle, use_run};
 pub use shared_views::{SharedViews, use_shared};
+pub use unsent_answer::UnsentAnswer;

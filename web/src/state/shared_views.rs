@@ -18,7 +18,7 @@ use mini_raft_presenter::panels::what_if::view::{Overlays, WhatIfView, what_if_v
 use mini_raft_presenter::session::{Feature, Highlight, Leads, PageSession, Screen};
 use mini_raft_presenter::text::{Names, scenario_name};
 
-use super::{Preferences, Refresh, RunHandle, deduplicated};
+use super::{Preferences, Refresh, RunHandle, UnsentAnswer, deduplicated};
 
 #[derive(Clone, Copy)]
 pub struct SharedViews {
@@ -47,6 +47,8 @@ pub struct SharedViews {
     pub what_if: Signal<WhatIfView>,
     /// Whether a lesson has asked a question. Until the answer, the page explains nothing.
     pub has_open_question: Memo<bool>,
+    /// What the student has marked so far in answer to it.
+    pub answer: UnsentAnswer,
     /// What the page shows, and who narrates.
     pub screen: Memo<Screen>,
     /// The parts of `screen`. They change less often, and have many readers.
@@ -127,6 +129,7 @@ impl SharedViews {
             overlays,
             what_if: deduplicated(move || what_if.get()),
             has_open_question,
+            answer: UnsentAnswer::new(run),
             timeline: run.view(Refresh::Frame, timeline),
             has_form: run.steady_view(|session| {
                 session.screen().has(Feature::RequestForm) && session.course.offers_form()

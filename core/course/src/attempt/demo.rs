@@ -11,6 +11,9 @@ use super::pace::Pace;
 use super::{Attempt, Page};
 use crate::parts::Part;
 
+/// A command may move the run a microsecond past its step, and several commands can share a moment.
+const SHIFT_MAX: Micros = Micros(100);
+
 /// A demonstration in progress.
 pub struct Demo {
     /// The steps that it still has to do.
@@ -36,16 +39,7 @@ impl Attempt {
     /// Starts to demonstrate the current page, in the run that [`Attempt::rewind`] has just returned.
     pub fn demonstrate(&mut self, run: &Run) -> Demo {
         self.state.was_shown = matches!(self.page(), Page::Task(_));
-        let script = self.script();
-        let done_at = match self.page() {
-            Page::Card(page) => self.card_times[page],
-            Page::Task(_) => script.times().first().copied().flatten(),
-            Page::Question | Page::Answer => self.proof_at.map(|at| at.max(run.now())),
-            Page::Idea => None,
-        };
-        let until = done_at.unwrap_or(script.until);
-        let (_, later) = script.split_at(run.now());
-        let steps = later.iter().filter(|step| step.at <= until).cloned().collect();
+        let (steps, until) = self.steps_of_page(run.now());
         let mut demo = Demo::new(run, steps, until);
         // The usual pace would hurry past the heartbeats.
         if self.introduced_by(self.page()).has(Part::Heartbeats) {
@@ -53,12 +47,48 @@ impl Attempt {
         }
         demo
     }
+
+    /// The steps that a new demonstration of the current page would do.
+    pub fn steps_to_demonstrate(&self) -> Vec<Step> {
+        self.steps_of_page(self.start_time()).0
+    }
+
+    /// Whether a run with this journal has steps that the lesson does not make, or lacks one of an earlier page.
+    pub fn is_off_script(&self, journal: &[(Micros, Command)]) -> bool {
+        let script = self.script();
+        let Some(made) = journal.get(script.start.scenario.steps.len()..) else { return true };
+        let (due, _) = script.split_at(self.start_time());
+        let mut pairs = made.iter().zip(script.steps);
+        !(due.len()..=script.steps.len()).contains(&made.len())
+            || pairs.any(|((at, command), step)| {
+                *command != step.command || at.0.abs_diff(step.at.0) > SHIFT_MAX.0
+            })
+    }
+
+    /// Returns the steps of the current page from this moment on, and the moment at which the page is done.
+    fn steps_of_page(&self, now: Micros) -> (Vec<Step>, Micros) {
+        let script = self.script();
+        let done_at = match self.page() {
+            Page::Card(page) => self.card_times[page],
+            Page::Task(_) => script.times().first().copied().flatten(),
+            Page::Question | Page::Answer => self.proof_at.map(|at| at.max(now)),
+            Page::Idea => None,
+        };
+        let until = done_at.unwrap_or(script.until);
+        let (_, later) = script.split_at(now);
+        (later.iter().filter(|step| step.at <= until).cloned().collect(), until)
+    }
 }
 
 impl Demo {
     /// Prepares to do these steps in this run, and to play up to this moment.
     pub fn new(run: &Run, steps: Vec<Step>, until: Micros) -> Demo {
         Demo { pace: Pace::of(run, &steps, until), steps: steps.into(), until }
+    }
+
+    /// The steps that it still has to do.
+    pub fn steps_left(&self) -> Vec<Step> {
+        self.steps.iter().cloned().collect()
     }
 
     /// Whether the run has not passed a step that is still to do, nor the end.

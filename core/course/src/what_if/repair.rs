@@ -16,12 +16,14 @@ pub fn repair_all(world: &World) -> Vec<Command> {
     commands
 }
 
-/// Who must be back before a server could win.
+/// What must be back before a server could win.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Back {
-    /// Only the server itself, which is crashed, paused or cut off from a majority.
+    /// Only links that are cut. The server and enough of its voters run.
+    Links,
+    /// Only the server itself, which is crashed or paused, with its own links.
     Itself,
-    /// Some of its voters too.
+    /// Some of its voters, and perhaps the server too.
     All,
 }
 
@@ -39,7 +41,11 @@ pub fn win_once_back(world: &World, machine: &Machine) -> Option<(Back, Ballot)>
         }
     }
     if let Some(ballot) = win_after(world, id, &own_repairs) {
-        return Some((Back::Itself, ballot));
+        let back = if machine.status() == Status::Running { Back::Links } else { Back::Itself };
+        return Some((back, ballot));
+    }
+    if let Some(ballot) = win_after(world, id, &[Command::Heal { link: None }]) {
+        return Some((Back::Links, ballot));
     }
     let ballot = win_after(world, id, &repair_all(world))?;
     Some((Back::All, ballot))

@@ -283,6 +283,8 @@ impl PageSession {
         let run = &mut self.player.run;
         if run.id() == run_id && run.timeline().journal() != journal {
             run.is_touched = true;
+            // After Undo, for example, it would go on without the step that was taken back.
+            self.course.stop_demo();
         }
     }
 

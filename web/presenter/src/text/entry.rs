@@ -63,6 +63,7 @@ pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> S
             let entry = name(entry);
             match back {
                 None => tr!("{node} could still replace {entry}."),
+                Some(Back::Links) => tr!("{node} could still replace {entry} once the links heal."),
                 Some(Back::Itself) => tr!("{node} could still replace {entry} once it is back."),
                 Some(Back::All) => tr!("{node} could still replace {entry} once all are back."),
             }
@@ -199,6 +200,7 @@ pub fn risk_briefly(fate: &Fate) -> String {
 /// Returns the tag of a server that could win only after a repair, for the English dialog of typed logs.
 pub fn once(back: Back) -> &'static str {
     match back {
+        Back::Links => "once the links heal",
         Back::Itself => "once it is back",
         Back::All => "once all are back",
     }
@@ -208,6 +210,7 @@ pub fn once(back: Back) -> &'static str {
 fn threat(rival: NodeId, back: Option<Back>) -> String {
     match back {
         None => tr!("{rival} could still replace it."),
+        Some(Back::Links) => tr!("{rival} could still replace it once the links heal."),
         Some(Back::Itself) => tr!("{rival} could still replace it once it is back."),
         Some(Back::All) => tr!("{rival} could still replace it once all are back."),
     }

@@ -64,6 +64,7 @@ pub fn ballot(ballot: &Ballot) -> String {
 /// Says that a node could win once it is back. Empty if it could win now, or not even then.
 pub fn once_back(world: &World, machine: &Machine) -> String {
     match win_once_back(world, machine) {
+        Some((Back::Links, _)) => tr!("It could win once the links heal."),
         Some((Back::Itself, _)) => tr!("It could win once it is back."),
         Some((Back::All, _)) => tr!("It could win once all are back."),
         None => String::new(),

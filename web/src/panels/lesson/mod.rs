@@ -20,7 +20,6 @@ use web_sys::MouseEvent;
 
 use self::feedback::{Achievement, Answer, Checklist, Verdict};
 use self::question::Question;
-pub use self::question::UnsentAnswer;
 pub use self::text::paragraphs;
 use super::course::use_show_course;
 use crate::browser;
@@ -223,14 +222,6 @@ fn MainButton(view: Memo<LessonView>) -> impl IntoView {
     let kind = Memo::new(move |_| view.read().button.kind);
     let name = Memo::new(move |_| view.read().button.name.clone());
     let press = move |event: MouseEvent| {
-        // The second half of a double click must not answer a question with nothing, skip its verdict, or play the run of
-        // a task that the student has not read.
-        let is_question = view.with_untracked(|view| view.question.is_some() || view.answer.is_some());
-        let plays_task = untrack(|| is_task(view) && kind.get() == ButtonKind::Play);
-        if event.detail() > 1 && (is_question || plays_task) {
-            event.prevent_default();
-            return;
-        }
         match kind.get_untracked() {
             ButtonKind::Answer => {
                 // A student who has not seen the choices yet does not mean to answer with nothing.

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use mini_raft_presenter::cluster_view::log::LogRow;
 use mini_raft_presenter::graphics::entry::EntryView;
 use mini_raft_presenter::graphics::term_colour::hue;
+use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::panels::logs::cell::LogCellView;
 use mini_raft_presenter::panels::logs::columns::Column;
 use mini_raft_presenter::panels::logs::fit::Fit;
@@ -150,6 +151,10 @@ fn entry(cell: Memo<Option<LogCellView>>, is_split: Memo<bool>, is_narrowed: Mem
         let entry = cell.read().as_ref().map(|cell| cell.in_grid(&shared.names.read(), shared.parts.get()));
         let mut entry = EntryView { is_split, ..entry.unwrap_or_default() };
         entry.hooks.push(("data-narrowed", is_narrowed.get().then(String::new)));
+        let object =
+            cell.read().as_ref().map(|cell| Selection::Entry { node: cell.node, index: cell.entry.index });
+        let is_chosen = object.and_then(|object| shared.answer.has(object));
+        entry.hooks.push(("aria-selected", is_chosen.map(|is_chosen| is_chosen.to_string())));
         entry
     });
     view! { <Entry view/> }.into_any()

@@ -11,7 +11,7 @@ use mini_raft_presenter::panels::logs::view::LogView;
 use web_sys::{Element, Event, KeyboardEvent, PointerEvent};
 
 use crate::browser;
-use crate::state::{Dispatcher, use_dispatcher, use_inspect, use_shared};
+use crate::state::{Dispatcher, UnsentAnswer, use_dispatcher, use_inspect, use_shared};
 use crate::ui::target_of;
 
 /// A mouse that has not moved for so long aims at nothing, and must not keep new entries out of sight.
@@ -27,6 +27,7 @@ pub(super) struct Controls {
     has_inspector: Memo<bool>,
     inspect: Callback<Selection>,
     dispatcher: Dispatcher,
+    answer: UnsentAnswer,
 }
 
 impl Controls {
@@ -40,6 +41,7 @@ impl Controls {
             has_inspector: Memo::new(move |_| shared.shows(Part::Inspector)),
             inspect: Callback::new(use_inspect()),
             dispatcher: use_dispatcher(),
+            answer: shared.answer,
         }
     }
 
@@ -61,6 +63,9 @@ impl Controls {
 
     pub(super) fn click(self, event: &Event) {
         let Some(entry) = clicked_entry(event) else { return };
+        if self.answer.choose(Selection::Entry { node: entry.0, index: entry.1 }) {
+            return;
+        }
         // Without an inspector to close, a second click ends the selection.
         if !self.has_inspector.get_untracked() && self.focus.read_untracked().entry == Some(entry) {
             self.focus.update(|focus| focus.entry = None);

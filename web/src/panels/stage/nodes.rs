@@ -30,6 +30,7 @@ const TINY: f64 = 0.52;
 const HALO_RADIUS: i32 = 59;
 const BODY_RADIUS: i32 = 49;
 const DISK_RADIUS: i32 = 46;
+const TICK_RADIUS: i32 = 17;
 
 /// All nodes. `focus_menu` is set to true when a menu is opened by keyboard.
 #[component]
@@ -139,9 +140,13 @@ fn Button(
     let what_if =
         Memo::new(move |_| shared.what_if.read().nodes.get(node as usize).cloned().unwrap_or_default());
     let select = move |press: Press| {
-        focus_menu.set(press.by_keyboard);
-        dispatcher.select(Selection::Node(node));
+        if !shared.answer.choose(Selection::Node(node)) {
+            focus_menu.set(press.by_keyboard);
+            dispatcher.select(Selection::Node(node));
+        }
     };
+    let is_chosen = Memo::new(move |_| shared.answer.has(Selection::Node(node)));
+    let tick = move || (is_chosen.get() == Some(true)).then(|| tick(&stage.read().geometry, node));
     let role = Memo::new(move |_| glossary_id(&view.read(), shared.parts.get()));
     let tooltip = move || {
         let role = role
@@ -177,7 +182,7 @@ fn Button(
             data-wrong=move || face.read().is_wrong.then_some("true")
             data-could-win=move || what_if.read().chance.map(Chance::name)
             data-would-lose=would_lose
-            aria-pressed=move || view.read().selected.to_string()
+            aria-pressed=move || is_chosen.get().unwrap_or(view.read().selected).to_string()
             data-cause=is_cause
             use:pressable=select
         >
@@ -191,6 +196,18 @@ fn Button(
             // The braces keep Leptos from treating a path as constant, which would put it into an additional group.
             <path class="node-bars" d={"M-4.5 -37v13M4.5 -37v13"}></path>
             <path class="node-mute" d={"M-7 -30a7 7 0 1 0 14 0a7 7 0 1 0 -14 0M-5 -25L5 -35"}></path>
+            {tick}
+        </g>
+    }
+}
+
+/// The mark of a node that the student has chosen as an answer. It stands opposite the power button.
+fn tick(geometry: &Geometry, node: u32) -> impl IntoView + use<> {
+    let is_button_left = geometry.power_button(node).centre.x < geometry.node(node).x;
+    view! {
+        <g class="node-chosen" class:right=is_button_left>
+            <circle r=TICK_RADIUS></circle>
+            <path d={"M-8 0l6 6l10 -12"}></path>
         </g>
     }
 }

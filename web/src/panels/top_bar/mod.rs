@@ -17,6 +17,7 @@ use self::language::{LanguageMenu, LanguageOffer};
 use self::tools::Tools;
 use super::by_hand::ByHandButton;
 use super::checks::Checks;
+use super::course::use_show_course;
 use super::faq::ReplayButton;
 use super::playback::FullPage;
 use super::scenarios::ScenarioMenu;
@@ -97,6 +98,7 @@ pub fn FrameHeader() -> impl IntoView {
 fn ViewSwitch() -> impl IntoView {
     let shared = use_shared();
     let dispatcher = use_dispatcher();
+    let show_course = use_show_course();
     let link = move |view: PageView| {
         let switch = move |event: MouseEvent| {
             if event.ctrl_key() || event.meta_key() || event.shift_key() {
@@ -105,6 +107,10 @@ fn ViewSwitch() -> impl IntoView {
             }
             event.prevent_default();
             remember_view(view);
+            if view == PageView::Learn && shared.screen.get_untracked().view == view {
+                show_course();
+                return;
+            }
             dispatcher.send(Msg::SwitchView(view));
             if view == PageView::Laboratory && shared.screen.get_untracked().is_on_projector {
                 dispatcher.send(Msg::SetProjector(Projector::Suspended));

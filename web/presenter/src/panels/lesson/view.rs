@@ -235,15 +235,20 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
         _ => None,
     };
     let parts = checklist(open.unit, attempt, session.run().present(), session.player.is_playing());
+    let mut step_label = match open.unit {
+        Unit::Question { .. } => strings::step_label(open.unit, at + 1, steps.len()),
+        unit => {
+            let last = attempt.steps().last().copied().unwrap_or_default();
+            strings::step_label(unit, attempt.steps()[attempt.position()] + 1, last + 1)
+        }
+    };
+    if action == Action::Answer && course.syllabus.was_missed(open.unit) {
+        // Translators: {question} is "Practice 3" or "Question 7 of 8". The student has answered it wrongly before.
+        step_label = tr!("{question} · missed before", question = step_label);
+    }
     Some(LessonView {
         link: course.link(),
-        step_label: match open.unit {
-            Unit::Question { .. } => strings::step_label(open.unit, at + 1, steps.len()),
-            unit => {
-                let last = attempt.steps().last().copied().unwrap_or_default();
-                strings::step_label(unit, attempt.steps()[attempt.position()] + 1, last + 1)
-            }
-        },
+        step_label,
         title: open.title().to_owned(),
         shows_other_run: !session.shows_lesson(),
         has_selected: attempt.state.has_selected,
@@ -344,6 +349,9 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
             (_, None) => (t!("All lessons"), ButtonKind::List),
             (_, Some(Unit::Lesson(_))) => (t!("Next lesson"), ButtonKind::Other),
             (Unit::Lesson(_), Some(_)) => (t!("Some questions"), ButtonKind::Other),
+            (_, Some(next)) if session.course.syllabus.was_missed(next) => {
+                (t!("Retry a missed question"), ButtonKind::Other)
+            }
             _ => (t!("Next question"), ButtonKind::Other),
         },
     };
@@ -397,6 +405,10 @@ fn pages(attempt: &Attempt) -> Vec<StepView> {
 fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> JudgementView {
     let attempt = &open.attempt;
     let progress = open.progress();
+    if open.is_changed(session.run()) {
+        let words = tr!("You have changed the run. The main button returns to the lesson's run.");
+        return JudgementView { state: None, words };
+    }
     let (state, words) = match (attempt.page(), attempt.standing(session.run().present())) {
         (Page::Question, _) => {
             let words = open.said().as_deref().map(strings::said).unwrap_or_default();
@@ -536,7 +548,7 @@ fn choice(open: &OpenLesson, position: usize) -> ChoiceView {
     }
 }
 
-fn allows_many(open: &OpenLesson) -> bool {
+pub(super) fn allows_many(open: &OpenLesson) -> bool {
     let question = &open.attempt.lesson.prediction.answer;
     !open.asks_for_one_node
         && !matches!(question, Question::Choices(_) | Question::Number { .. } | Question::Decides { .. })

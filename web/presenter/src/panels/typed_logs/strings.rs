@@ -337,6 +337,7 @@ impl<'a> Names<'a> {
         let servers = self.0.servers.len();
         let when = if could_win_now {
             match outlook.wins_once_back.iter().find(|(_, later)| later.node == rival) {
+                Some((Back::Links, _)) => " once the links heal",
                 Some((Back::Itself, _)) => " once it is back",
                 Some((Back::All, _)) => " once all are back",
                 None => "",

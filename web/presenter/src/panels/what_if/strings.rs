@@ -39,6 +39,7 @@ pub fn chance(chance: Chance) -> &'static str {
         Chance::Yes => t!("✓ could win"),
         Chance::OnceBack(Back::All) => t!("could win once all are back"),
         Chance::OnceBack(Back::Itself) => t!("could win once it is back"),
+        Chance::OnceBack(Back::Links) => t!("could win once links heal"),
         Chance::No => t!("✕ could not win"),
     }
 }

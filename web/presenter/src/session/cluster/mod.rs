@@ -46,6 +46,9 @@ impl PageSession {
         if self.run().is_recording() {
             return self.live.send(msg, &mut self.outbox).map_err(str::to_owned);
         }
+        if self.shows_lesson() && self.course.play_page_for(&commands(msg, self.world()), &mut self.player) {
+            return Ok(());
+        }
         if self.run().is_by_hand() {
             self.change_by_hand(msg);
             return Ok(());

@@ -6,6 +6,7 @@ mod author;
 mod lesson_places;
 mod open_lesson;
 mod reasons;
+mod same_action;
 mod shown_parts;
 pub(super) mod stored_answers;
 #[cfg(test)]
@@ -256,6 +257,11 @@ impl Course {
         self.open.as_mut()?.selection.take()
     }
 
+    /// Lets the student's action count as the main button, if that would begin with it. Returns whether it does.
+    pub(super) fn play_page_for(&mut self, action: &[Command], player: &mut Player) -> bool {
+        self.lesson_of_mut(&player.run).is_some_and(|open| open.play_page_for(action, player))
+    }
+
     /// Stops a demonstration, because the student has taken over.
     pub(super) fn stop_demo(&mut self) {
         if let Some(open) = &mut self.open {
@@ -350,6 +356,9 @@ impl Course {
             Action::Demonstrate => self.change_open(|open| open.play_page(player)),
             Action::Play => player.set_playing(true),
             Action::Select(_) => self.change_open(|open| {
+                if open.is_changed(&player.run) {
+                    open.go_to(open.attempt.position(), player);
+                }
                 open.select(player);
             }),
             Action::StartOver => self.start_over(player),

@@ -7,10 +7,10 @@ use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::guide::Select;
 use mini_raft_core::lesson::{Question, RightAnswer};
 use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Setup, World};
+use mini_raft_core::sim::{Command, Setup, World};
 use mini_raft_core::timeline::Timeline;
 use mini_raft_course::answer::{AnswerPart, is_same_answer};
-use mini_raft_course::attempt::{Attempt, Demo, NewRun, Page};
+use mini_raft_course::attempt::{Action, Attempt, Demo, NewRun, Page};
 use mini_raft_course::decision::{Case, Consequence};
 use mini_raft_course::parts::Parts;
 use mini_raft_course::progress::LessonProgress;
@@ -18,6 +18,7 @@ use mini_raft_course::syllabus::Syllabus;
 
 use super::answers::{CheckedChoice, checked_choices, in_words, right_answer, stored_answer};
 use super::lesson_places::{LessonBookmark, place_name, run_of_lesson};
+use super::same_action::is_same_action;
 use crate::msg::{Place, Selection, Unit};
 use crate::session::bookmark::{Bookmark, RunBookmark};
 use crate::session::player::{Destination, Handover, NoticeView, Player, SLICE, Tone};
@@ -357,11 +358,46 @@ impl OpenLesson {
 
     /// Goes on with a demonstration that the student has paused, or else begins one.
     pub(super) fn play_page(&mut self, player: &mut Player) {
-        if self.demo.as_ref().is_some_and(|demo| demo.can_go_on_at(player.run.now())) {
+        if self.demo_to_continue(&player.run).is_some() {
             player.set_playing(true);
         } else {
             self.demonstrate(player);
         }
+    }
+
+    /// Plays the page if the student's action is the first step that the main button would play, and returns whether
+    /// it is. Of several steps at one moment, each counts as the first.
+    pub(super) fn play_page_for(&mut self, action: &[Command], player: &mut Player) -> bool {
+        if self.attempt.action(player.run.present()) != Action::Demonstrate {
+            return false;
+        }
+        let steps = match self.demo_to_continue(&player.run) {
+            Some(demo) => demo.steps_left(),
+            None => self.attempt.steps_to_demonstrate(),
+        };
+        let Some(at) = steps.first().map(|step| step.at) else { return false };
+        let mut first_steps = steps.iter().take_while(|step| step.at == at);
+        if !first_steps.any(|step| is_same_action(action, &step.command, player.run.world())) {
+            return false;
+        }
+        self.play_page(player);
+        // The student expects the effect at once, and would otherwise act again.
+        player.go_to(at.max(player.run.now()));
+        true
+    }
+
+    /// Whether the student has changed the run that this page describes, so that the main button must leave it.
+    pub fn is_changed(&self, run: &ActiveRun) -> bool {
+        let attempt = &self.attempt;
+        // Cards without conditions go on with whatever the student has done.
+        let has_script = attempt.lesson.guide.cards.iter().any(|page| page.when.is_some());
+        let is_done_by_hand = attempt.met_at().is_some() && !attempt.is_only_text();
+        matches!(attempt.page(), Page::Card(_) | Page::Answer)
+            && self.owns(run)
+            && has_script
+            && !is_done_by_hand
+            && !attempt.state.shows_consequence
+            && attempt.is_off_script(run.timeline().journal())
     }
 
     /// Does what the current page asks for, at the times that the lesson gives. If the student has changed the run, or
@@ -404,6 +440,10 @@ impl OpenLesson {
 
     pub(super) fn bookmark(&self) -> LessonBookmark {
         LessonBookmark { unit: self.unit, own_file: self.own_file.clone(), state: self.attempt.state.clone() }
+    }
+
+    fn demo_to_continue(&self, run: &ActiveRun) -> Option<&Demo> {
+        self.demo.as_ref().filter(|demo| demo.can_go_on_at(run.now()))
     }
 
     fn turn_to(&mut self, position: usize) {

@@ -22,6 +22,7 @@ mod lecture_claims;
 mod lecture_messages;
 mod lecture_tasks;
 mod lectures;
+mod lesson_actions;
 mod lesson_runs;
 mod live;
 mod live_cuts;

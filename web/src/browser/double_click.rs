@@ -1,0 +1,66 @@
+//! Lets a double click or a double tap in the course count as one click. The first click turns the page, and the second
+//! would press whatever has taken the button's place. Keys are never held back.
+
+use std::cell::Cell;
+
+use leptos::prelude::window;
+use mini_raft_presenter::graphics::plane::Point;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Event, MouseEvent, PointerEvent};
+
+use super::listen;
+
+/// The controls that lead to another page of the course.
+const PAGE_TURNERS: &str = ".lesson-buttons .primary, .course-next, #course button, #ending button, .views a";
+/// The maximum time and distance between the taps of a double tap. Not every browser counts taps as it counts clicks.
+const DOUBLE_TAP_MS: f64 = 300.0;
+const DOUBLE_TAP_PX: f64 = 24.0;
+
+#[derive(Clone, Copy)]
+struct Click {
+    at_ms: f64,
+    position: Point,
+    turns_page: bool,
+}
+
+thread_local! {
+    static IS_FINGER: Cell<bool> = const { Cell::new(false) };
+    /// The last click that the page has received.
+    static LAST_CLICK: Cell<Option<Click>> = const { Cell::new(None) };
+}
+
+pub fn ignore_second_clicks() {
+    let note_pointer =
+        |event: Event| IS_FINGER.set(event.unchecked_ref::<PointerEvent>().pointer_type() == "touch");
+    listen(&window(), "pointerdown", Box::new(note_pointer));
+    listen(&window(), "click", Box::new(|event| filter_click(event.unchecked_ref())));
+}
+
+fn filter_click(event: &MouseEvent) {
+    // A key or a script has sent it.
+    if event.detail() == 0 {
+        return;
+    }
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let click = Click {
+        at_ms: event.time_stamp(),
+        position: Point { x: f64::from(event.client_x()), y: f64::from(event.client_y()) },
+        turns_page: target.is_some_and(|target| matches!(target.closest(PAGE_TURNERS), Ok(Some(_)))),
+    };
+    let Some(first) = LAST_CLICK.get() else {
+        LAST_CLICK.set(Some(click));
+        return;
+    };
+    // A browser's own count of taps allows a distance at which the finger may mean another button.
+    let is_second = if IS_FINGER.get() { is_double_tap(first, click) } else { event.detail() > 1 };
+    if is_second && (first.turns_page || click.turns_page) {
+        event.prevent_default();
+        event.stop_propagation();
+    } else {
+        LAST_CLICK.set(Some(click));
+    }
+}
+
+fn is_double_tap(first: Click, second: Click) -> bool {
+    second.at_ms - first.at_ms < DOUBLE_TAP_MS && first.position.distance(second.position) < DOUBLE_TAP_PX
+}
