@@ -1,5 +1,6 @@
 // Shows what a learner and a class meet outside the lessons. It works in every language, because it reads no words.
 
+import { LAST_STEP } from "./lesson-actions.mjs";
 import { frame, leader, paused } from "./page-actions.mjs";
 
 /** Returns what `look` of course-walk.mjs has found on the way. `seen` gets the name of each place. */
@@ -63,7 +64,7 @@ export async function tour(page, seen = () => {}) {
   }
   await click(".lesson-place");
   await look("the course with some answers");
-  await open("lesson=16.7");
+  await open(LAST_STEP);
   await click(".lesson-next");
   await page.locator("#ending[open]").waitFor();
   await look("the ending", true);

@@ -1,6 +1,17 @@
 // Functions that use the card of a lesson. They depend on no text of a lesson.
 
+import { readFile, readdir } from "node:fs/promises";
+
 import { frame, paused, useTool } from "./page-actions.mjs";
+
+const FOLDER = new URL("../../lessons/", import.meta.url);
+const lessonFiles = (await readdir(FOLDER)).filter((name) => name.endsWith(".json") && !name.endsWith("_questions.json")).sort();
+const lastLesson = JSON.parse(await readFile(new URL(lessonFiles.at(-1), FOLDER), "utf8"));
+
+export const LESSON_COUNT = lessonFiles.length;
+
+/** The link to the last step of the course, without its `#`. Each card and each task is a step, and so are the question and the idea. */
+export const LAST_STEP = `lesson=${LESSON_COUNT - 1}.${lastLesson.cards.length + lastLesson.tasks.length + 2}`;
 
 /** The parts of the card of a lesson: its words, its choices or goals, and its buttons. */
 export const card = (page) => page.locator(".lesson");

@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 
 import { installWalk } from "./course-walk.mjs";
 import { IS_FULL_RUN, accessibilityFindings, eventually, focusReaches, pageTest } from "./harness.mjs";
-import { card, course, openCourse, pageIs, predict, press, proceed, says, taskIsOpen } from "./lesson-actions.mjs";
+import { LAST_STEP, LESSON_COUNT, card, course, openCourse, pageIs, predict, press, proceed, says, taskIsOpen } from "./lesson-actions.mjs";
 import { becomes, choose, chooseScenario, cutIs, frame, isInSight, menu, paused, play, pointOnLane, select, send, speed, switchView, time } from "./page-actions.mjs";
 
 const LAPTOP = { width: 1366, height: 650 };
@@ -55,14 +55,14 @@ pageTest("The essentials have an ending of their own, which offers the other sub
   await says(page, "Lesson 14");
   await ending.waitFor({ state: "hidden" });
   await openCourse(page);
-  for (const [name, count] of [["Essential lessons", 8], ["Further lessons", 9]]) {
+  for (const [name, count] of [["Essential lessons", 8], ["Further lessons", LESSON_COUNT - 8]]) {
     const list = course(page).getByRole("list", { name });
     await list.waitFor();
     assert.equal(await list.locator('[data-sheet="false"]').count(), count);
   }
 });
 
-pageTest("The course ends with what the student knows, and with ways to go on", { fragment: "#lesson=16.7" }, async ({ page }) => {
+pageTest("The course ends with what the student knows, and with ways to go on", { fragment: `#${LAST_STEP}` }, async ({ page }) => {
   const ending = page.getByRole("dialog", { name: "What you know now" });
   await press(page, "Finish the course");
   assert.equal(await ending.getByRole("link", { name: /paper/ }).getAttribute("href"), "https://raft.github.io/raft.pdf");

@@ -1,16 +1,18 @@
 //! A student who does literally what a task and its last hint say does not lose the task.
 
+use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::judge::Standing;
 use mini_raft_sim::scenario::Scenario;
 use serde_json::{Value, json};
 
+use super::claims::claims;
 use super::{lesson, lessons, steps};
 use crate::attempt::{Attempt, Page};
 use crate::progress::LessonProgress;
 
-fn first_task(number: usize) -> (Attempt, Run) {
+pub(super) fn first_task(number: usize) -> (Attempt, Run) {
     let mut attempt = Attempt::new(lesson(number), LessonProgress::default());
     attempt.go_to(attempt.pages.iter().position(|page| *page == Page::Task(0)).expect("a task"));
     let run = attempt.begin_run().timeline.present().clone();
@@ -32,56 +34,36 @@ fn a_task_that_playing_loses_says_to_act_first() {
     }
 }
 
-/// Returns the last hint of each lesson's first task: actions in a paused run, and conditions up to which it plays.
-fn last_hints() -> [Value; 17] {
-    let node = |id: u32| format!("node-{id}");
-    let on = |act: &str, id| json!({"do": act, "node": node(id)});
-    let link = |act: &str, from, to, both: bool| json!({"do": act, "from": node(from), "to": node(to), "both": both});
-    let isolate = |id| Value::from_iter((0..5).filter(|it| *it != id).map(|it| link("cut", id, it, true)));
-    let send = |city: &str| json!({"do": "set", "client": "you", "key": "city", "value": city});
-    let has = |at: &str, city: &str| json!({"applied": {"node": at, "key": "city", "value": city}});
-    let members = |change: &str, id| json!({"do": "members", change: [node(id)]});
-    let snapshot = |act: &str| json!({"do": act, "kind": "install-snapshot"});
-    let (heal, two_lead) = (json!({"do": "heal"}), json!({"leaders": 2}));
-    let entry = |index: u64, on: u64| json!({"entry": {"index": index, "on": on}});
-    let read = json!({"do": "get", "client": "you", "key": "city", "to": "node-0"});
-    [
-        json!([on("crash", 1), send("Paris")]),
-        json!([on("timeout", 3)]),
-        json!([on("crash", 3), on("crash", 4), send("Rome")]),
-        json!([isolate(0), two_lead, heal]),
-        json!([on("timeout", 2)]),
-        json!([isolate(1), link("heal", 0, 1, true), two_lead, heal]),
-        json!([on("timeout", 1)]),
-        json!([on("crash", 0), on("restart", 4), heal, on("timeout", 4), {"leader": "node-4"}, on("restart", 0)]),
-        json!([isolate(1), link("heal", 0, 2, true)]),
-        json!([
-            members("remove", 4),
-            100,
-            members("add", 4),
-            300,
-            on("crash", 2),
-            on("crash", 3),
-            send("Bergen")
-        ]),
-        json!([Value::from_iter((1..5).map(|id| link("cut", id, 0, false))), send("Oslo")]),
-        json!([isolate(0), two_lead, send("Rome"), has("leader", "Rome"), read]),
-        json!([on("crash", 0), entry(5, 4), on("restart", 0)]),
-        json!([members("remove", 0), 60, on("crash", 0), on("crash", 1), send("Rome")]),
-        json!([
-            send("Lima"),
-            snapshot("duplicate"),
-            snapshot("hold"),
-            has("node-4", "Lima"),
-            snapshot("release")
-        ]),
-        json!([isolate(4), send("Oslo"), has("leader", "Oslo"), on("crash", 0), heal, on("timeout", 4)]),
-        json!([{"do": "transfer", "to": "node-0"}, {"leader": "node-0"}, send("Rome")]),
-    ]
+/// Returns a hint's action on a server, such as "crash".
+pub(super) fn on(action: &str, id: u32) -> Value {
+    json!({"do": action, "node": NodeId(id)})
+}
+
+/// Returns a hint's action on both directions of a link.
+pub(super) fn link(action: &str, from: u32, to: u32) -> Value {
+    json!({"do": action, "from": NodeId(from), "to": NodeId(to), "both": true})
+}
+
+/// Returns the cuts that isolate one of five servers.
+pub(super) fn isolate(id: u32) -> Value {
+    (0..5).filter(|other| *other != id).map(|other| link("cut", id, other)).collect()
+}
+
+pub(super) fn send(city: &str) -> Value {
+    json!({"do": "set", "client": "you", "key": "city", "value": city})
+}
+
+pub(super) fn members(change: &str, id: u32) -> Value {
+    json!({"do": "members", change: [NodeId(id)]})
+}
+
+/// Returns the condition that this server has applied this city.
+pub(super) fn has_city(server: &str, city: &str) -> Value {
+    json!({"applied": {"node": server, "key": "city", "value": city}})
 }
 
 /// Follows a hint. A number in it is a time to play, and the student pauses `late_ms` later than the hint says.
-fn follow(hint: &Value, run: &mut Run, late_ms: u64) {
+pub(super) fn follow(hint: &Value, run: &mut Run, late_ms: u64) {
     if let Some(list) = hint.as_array() {
         list.iter().for_each(|item| follow(item, run, late_ms));
     } else if let Some(millis) = hint.as_u64() {
@@ -107,35 +89,18 @@ fn follow(hint: &Value, run: &mut Run, late_ms: u64) {
 
 #[test]
 fn the_last_hint_solves_its_task_even_if_the_student_pauses_late() {
-    let (hints, mut unsolved) = (last_hints(), Vec::new());
-    assert_eq!(hints.len(), lessons().len(), "`last_hints` needs one entry for each lesson");
-    for (number, hint) in hints.iter().enumerate() {
+    let mut unsolved = Vec::new();
+    for number in 0..lessons().len() {
+        let hint = claims(number).last_hint;
         let (attempt, start) = first_task(number);
         for late_ms in [0, 10, 30, 100, 300, 1_000] {
             let mut run = start.clone();
-            follow(hint, &mut run, late_ms);
+            follow(&hint, &mut run, late_ms);
             play(&mut run, 3_000);
-            unsolved.extend(
-                (!matches!(attempt.standing(&run), Some(Standing::Met(_)))).then_some((number, late_ms)),
-            );
+            if !matches!(attempt.standing(&run), Some(Standing::Met(_))) {
+                unsolved.push((number, late_ms));
+            }
         }
     }
     assert_eq!(unsolved, []);
-}
-
-/// The cards play between their steps, and a student may miss that a button has ended a timer. The
-/// seed of the lesson gives node-4 the shortest one.
-#[test]
-fn what_lesson_7_shows_solves_its_task_with_or_without_a_time_out() {
-    let on = |act: &str, node: &str| json!({"do": act, "node": node});
-    let (attempt, start) = first_task(7);
-    for time_out in [json!([]), on("timeout", "node-4")] {
-        for late_ms in [0, 10, 30] {
-            let shown = json!([on("crash", "node-0"), 0, on("restart", "node-4"), {"do": "heal"}, 0, time_out,
-                               {"leader": "node-4"}, on("restart", "node-0"), 3_000]);
-            let mut run = start.clone();
-            follow(&shown, &mut run, late_ms);
-            assert!(matches!(attempt.standing(&run), Some(Standing::Met(_))), "{time_out}, {late_ms} ms");
-        }
-    }
 }

@@ -1,16 +1,26 @@
 //! Tests of what the files in `lessons/` say.
 
 mod cards;
+mod claims;
 mod hints;
 mod introductions;
-mod sites;
 mod tasks;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::scenario::{Scenario, Step};
 
+use crate::attempt::Attempt;
 use crate::lesson::{Lesson, StartingPoint};
 use crate::syllabus::Syllabus;
+
+/// The step and the page within it, both counted from 1, as in "Step 3, page 2" of the progress bar. Links promise the
+/// steps, so a new page changes the numbers only within its step.
+type Screen = (usize, usize);
+
+fn screen_of(attempt: &Attempt) -> Screen {
+    let step = attempt.steps()[attempt.position()];
+    (step + 1, attempt.position() - attempt.first_page_of(step) + 1)
+}
 
 /// Returns all lessons with their names, in the order of the course.
 fn lessons() -> Vec<(&'static str, Lesson)> {

@@ -57,127 +57,29 @@ fn neither_waiting_nor_a_wrong_attempt_achieves_a_task() {
 }
 
 /// Returns how the first task of a lesson stands after these steps, all of which it must allow.
-fn standing_after(number: usize, json: &str) -> Standing {
+pub(super) fn standing_after(number: usize, json: &str) -> Standing {
     let lesson = lesson(number);
     let (task, steps) = (&lesson.tasks[0], steps(json));
     assert_eq!(steps.iter().find_map(|step| task.forbids(&step.command)), None, "lesson {number}");
     attempt(&lesson, task, &steps, None).standing(0).expect("a judge")
 }
 
-#[test]
-fn a_city_may_be_typed_in_small_letters() {
-    for (number, city) in [(0, "Paris"), (2, "Rome"), (9, "Bergen"), (11, "Rome"), (13, "Rome"), (16, "Rome")]
-    {
-        let solution = serde_json::to_string(&lesson(number).tasks[0].solution).expect("steps are JSON");
-        assert!(solution.contains(city), "lesson {number}");
-        let typed = solution[1..solution.len() - 1].replace(city, &city.to_lowercase());
-        let standing = standing_after(number, &typed);
-        assert!(matches!(standing, Standing::Met(_)), "lesson {number}: {standing:?}");
-    }
+#[track_caller]
+pub(super) fn assert_solves(number: usize, json: &str) {
+    let standing = standing_after(number, json);
+    assert!(matches!(standing, Standing::Met(_)), "{standing:?}");
 }
 
-#[test]
-fn another_way_to_the_goal_achieves_a_task() {
-    for (number, way, json) in [
-        (
-            0,
-            "the client asks the crashed leader first",
-            r#"{ "at_ms": 305, "do": "crash", "node": "node-0" },
-               { "at_ms": 310, "do": "set", "client": "you", "key": "city", "value": "Paris", "to": "node-0" }"#,
-        ),
-        (
-            2,
-            "a smaller cluster",
-            r#"{ "at_ms": 300, "do": "members", "remove": ["node-3", "node-4"] },
-               { "at_ms": 400, "do": "crash", "node": "node-2" },
-               { "at_ms": 400, "do": "crash", "node": "node-3" },
-               { "at_ms": 400, "do": "crash", "node": "node-4" },
-               { "at_ms": 420, "do": "set", "client": "you", "key": "city", "value": "Rome" }"#,
-        ),
-        (
-            2,
-            "the request is under way when the servers crash",
-            r#"{ "at_ms": 300, "do": "set", "client": "you", "key": "city", "value": "Rome" },
-               { "at_ms": 300, "do": "crash", "node": "node-3" },
-               { "at_ms": 300, "do": "crash", "node": "node-4" }"#,
-        ),
-        (
-            5,
-            "another server gets the entry",
-            r#"{ "at_ms": 541, "do": "partition", "groups": [["node-0", "node-2"], ["node-1", "node-3", "node-4"]] },
-               { "at_ms": 1300, "do": "heal" }"#,
-        ),
-        (
-            8,
-            "the new leader lacks just one answer",
-            r#"{ "at_ms": 440, "do": "crash", "node": "node-3" },
-               { "at_ms": 440, "do": "heal", "from": "node-0", "to": "node-2" }"#,
-        ),
-        (
-            9,
-            "the request is sent before the two servers crash",
-            r#"{ "at_ms": 700, "do": "members", "remove": ["node-4"] },
-               { "at_ms": 1000, "do": "members", "add": ["node-4"] },
-               { "at_ms": 1500, "do": "set", "client": "you", "key": "city", "value": "Bergen" },
-               { "at_ms": 1500, "do": "crash", "node": "node-2" },
-               { "at_ms": 1500, "do": "crash", "node": "node-3" }"#,
-        ),
-        (
-            11,
-            "without any hurry",
-            r#"{ "at_ms": 2000, "do": "partition", "groups": [["node-1", "node-2", "node-3", "node-4"]] },
-               { "at_ms": 5000, "do": "set", "client": "you", "key": "city", "value": "Rome" },
-               { "at_ms": 6900, "do": "get", "client": "you", "key": "city", "to": "node-0" }"#,
-        ),
-        (
-            13,
-            "a larger cluster",
-            r#"{ "at_ms": 1500, "do": "members", "add": ["node-4"] },
-               { "at_ms": 2500, "do": "crash", "node": "node-2" },
-               { "at_ms": 2500, "do": "crash", "node": "node-1" },
-               { "at_ms": 2510, "do": "set", "client": "you", "key": "city", "value": "Rome" }"#,
-        ),
-        (
-            16,
-            "a slow write first, and then an election in place of a transfer",
-            r#"{ "at_ms": 740, "do": "set", "client": "you", "key": "city", "value": "Rome" },
-               { "at_ms": 900, "do": "crash", "node": "node-3" },
-               { "at_ms": 900, "do": "crash", "node": "node-4" },
-               { "at_ms": 3000, "do": "set", "client": "you", "key": "city", "value": "Rome" }"#,
-        ),
-    ] {
-        let standing = standing_after(number, json);
-        assert!(matches!(standing, Standing::Met(_)), "lesson {number}, {way}: {standing:?}");
-    }
+/// Checks that the first task says that it can no longer be achieved after these steps.
+#[track_caller]
+pub(super) fn assert_loses(number: usize, json: &str) {
+    let standing = standing_after(number, json);
+    assert!(matches!(standing, Standing::Failed(_)), "{standing:?}");
 }
 
-/// The task of lesson 13 is about the four servers with which it begins.
-#[test]
-fn a_server_that_was_added_does_not_count_as_switched_off() {
-    let json = r#"{ "at_ms": 1500, "do": "members", "add": ["node-4"] },
-                  { "at_ms": 2500, "do": "crash", "node": "node-2" },
-                  { "at_ms": 2500, "do": "crash", "node": "node-4" },
-                  { "at_ms": 2510, "do": "set", "client": "you", "key": "city", "value": "Rome" }"#;
-    assert!(matches!(standing_after(13, json), Standing::Open(_)));
-}
-
-#[test]
-fn a_task_says_when_it_can_no_longer_be_achieved() {
-    for (number, why, json) in [
-        (5, "the entry is in three logs", r#"{ "at_ms": 541, "do": "heal" }"#),
-        (6, "node-1 has caught up", r#"{ "at_ms": 310, "do": "timeout", "node": "node-0" }"#),
-        (7, "the entry is committed", ""),
-        (8, "node-1 has committed the entry", ""),
-        (12, "the first leader has answered", ""),
-    ] {
-        let standing = standing_after(number, json);
-        assert!(matches!(standing, Standing::Failed(_)), "lesson {number}, {why}: {standing:?}");
-    }
-}
-
-/// A copy of a message would reach the old leader although its links are still cut.
-#[test]
-fn lesson_3_forbids_to_duplicate_a_message() {
-    let duplicate = &steps(r#"{ "at_ms": 900, "do": "duplicate", "to": "node-0" }"#)[0];
-    assert!(lesson(3).tasks[0].forbids(&duplicate.command).is_some());
+#[track_caller]
+pub(super) fn assert_solved_in_small_letters(number: usize, city: &str) {
+    let solution = serde_json::to_string(&lesson(number).tasks[0].solution).expect("steps are JSON");
+    assert!(solution.contains(city), "the solution does not send {city}");
+    assert_solves(number, &solution[1..solution.len() - 1].replace(city, &city.to_lowercase()));
 }

@@ -3,11 +3,20 @@
 pub(crate) mod random_runs;
 pub(crate) mod test_run;
 
-use crate::msg::Msg;
+use crate::msg::{CourseMsg, Msg};
 use crate::session::PageSession;
 
 pub(crate) fn opened(link: &str) -> PageSession {
     let mut session = PageSession::new(1.0);
     session.update(Msg::OpenLink(link.to_owned()));
+    session
+}
+
+/// Opens the link to a lesson's step, and turns to this page of the step, counted from 1.
+pub(crate) fn opened_at_page(link: &str, page: usize) -> PageSession {
+    let mut session = opened(link);
+    let first = session.course.open().expect("it is a lesson").attempt.position();
+    session.update(CourseMsg::GoTo(first + page - 1));
+    assert_eq!(session.course.link(), link, "the step has fewer than {page} pages");
     session
 }

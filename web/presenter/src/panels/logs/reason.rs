@@ -62,25 +62,13 @@ fn mark_last_entries(view: &mut LogView, session: &PageSession) {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_course::attempt::Page;
-
     use super::*;
     use crate::analysis::membership::MemberKind;
-    use crate::msg::{ClusterMsg, CourseMsg, PlaybackMsg};
+    use crate::msg::{ClusterMsg, PlaybackMsg};
     use crate::panels::logs::view::log_view;
     use crate::panels::stage::drawing::drawing;
     use crate::panels::stage::scene::scene;
-    use crate::test_support::opened;
-
-    /// Opens the page of a lesson that has these words.
-    fn page_with(lesson: u32, words: &str) -> PageSession {
-        let mut session = opened(&format!("#lesson={lesson}"));
-        let attempt = &session.course.open().expect("it is open").attempt;
-        let card = attempt.lesson.guide.cards.iter().position(|page| page.say.contains(words)).expect(words);
-        let position = attempt.pages.iter().position(|page| *page == Page::Card(card)).expect(words);
-        session.update(CourseMsg::GoTo(position));
-        session
-    }
+    use crate::test_support::{opened, opened_at_page};
 
     fn columns(session: &PageSession) -> Vec<String> {
         let mut all = Vec::new();
@@ -102,26 +90,26 @@ mod tests {
 
     #[test]
     fn two_majorities_meet_unless_a_disk_is_lost() {
-        let session = page_with(2, "in both majorities");
+        let session = opened_at_page("#lesson=2.4", 4);
         assert_eq!(columns(&session), ["have Oslo [●|●|●||]", "can vote [||●|●|●]"]);
         assert_eq!(spoken(&session), "node-2 is in both groups. They must meet: 3 + 3 is more than 5.");
 
-        let session = page_with(9, "none of them remembers");
+        let session = opened_at_page("#lesson=9.4", 4);
         assert_eq!(columns(&session), ["have Oslo [●|●|||]", "can vote [||●|●|]"]);
         assert!(spoken(&session).ends_with("If node-4 could vote, a server without Oslo could win."));
     }
 
     #[test]
     fn a_leader_that_removes_itself_counts_only_as_an_old_member() {
-        assert_eq!(columns(&page_with(13, "first sends")), ["old [●|●|●|●]", "new [●|●|●|]"]);
-        let session = page_with(13, "still runs");
+        assert_eq!(columns(&opened_at_page("#lesson=13.3", 1)), ["old [●|●|●|●]", "new [●|●|●|]"]);
+        let session = opened_at_page("#lesson=13.4", 1);
         assert_eq!(columns(&session), ["new [●|●|●|]"]);
         assert!(scene(&session).faces[3].sentence().is_some_and(|words| words.ends_with("removed.")));
     }
 
     #[test]
     fn nobody_counts_the_two_groups_once_their_leader_has_crashed() {
-        let mut session = page_with(13, "counts the answers");
+        let mut session = opened_at_page("#lesson=13.3", 2);
         session.update(ClusterMsg::Crash(3));
         assert!(spoken(&session).ends_with("would need a majority of each group."));
         assert_eq!(columns(&session), ["old [●|●|●|●]", "new [●|●|●|]"]);
@@ -138,12 +126,15 @@ mod tests {
     #[test]
     fn three_short_logs_show_the_voting_rule_and_the_logs_of_the_question_do_not() {
         assert_eq!(
-            columns(&page_with(6, "the higher term")),
+            columns(&opened_at_page("#lesson=6.1", 2)),
             ["vote in t3 [node-0|t2 > t1: no|t2 > t1: no]"]
         );
-        assert_eq!(columns(&page_with(6, "answers yes")), ["vote in t4 [t1 < t2: yes|node-1|longer: no]"]);
-        assert_eq!(shown_reason(&page_with(6, "Will the others vote")), None);
-        for session in [page_with(6, "these seven logs"), opened("#lesson=6.2")] {
+        assert_eq!(
+            columns(&opened_at_page("#lesson=6.1", 3)),
+            ["vote in t4 [t1 < t2: yes|node-1|longer: no]"]
+        );
+        assert_eq!(shown_reason(&opened_at_page("#lesson=6.1", 1)), None);
+        for session in [opened_at_page("#lesson=6.1", 4), opened("#lesson=6.2")] {
             assert_eq!(session.world().machines().len(), 7);
             assert_eq!(shown_reason(&session), None);
         }
@@ -151,7 +142,7 @@ mod tests {
 
     #[test]
     fn the_winner_is_marked_at_the_entry_with_which_it_asked() {
-        let view = log_view(&page_with(7, "node-4 leads"), 40);
+        let view = log_view(&opened_at_page("#lesson=7.4", 4), 40);
         assert_eq!(view.rows[4].last, 3);
         assert_eq!(view.notes[4].decisive, [2]);
     }

@@ -6,6 +6,7 @@ use mini_raft_core::raft::{Index, NodeId};
 use mini_raft_core::rng::Rng;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::EventKind;
+use mini_raft_course::syllabus::Syllabus;
 
 use super::keys::has_table;
 use super::light::lit_entries;
@@ -169,7 +170,7 @@ fn the_light_ends_and_returns_with_a_jump_back() {
 
 #[test]
 fn lessons_have_neither_the_table_nor_the_light() {
-    for lesson in 0..=16 {
+    for lesson in 0..Syllabus::default().lessons().len() {
         let session = opened(&format!("#lesson={lesson}.3"));
         assert!(!has_table(&session) && lit_entries(&session).is_empty(), "lesson {lesson}");
     }

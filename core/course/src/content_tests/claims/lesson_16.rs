@@ -1,14 +1,33 @@
-//! Every number that the lesson about size and placement gives is true in the simulator.
+//! How many servers, and where?
 
-use mini_raft_protocol::NodeId;
-use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, EventKind};
 use mini_raft_sim::scenario::Scenario;
-use serde_json::{Value, json};
 
-use super::{lesson, steps};
-use crate::lesson::{Lesson, Question, RightAnswer, StartingPoint, builtin};
+use super::*;
+use crate::lesson::{Lesson, Question, StartingPoint, builtin};
+
+const LESSON: usize = 16;
+
+pub(super) fn claims() -> Claims {
+    Claims {
+        answer: RightAnswer::Choices(vec![2, 3]),
+        in_flight: &[],
+        last_hint: json!([{"do": "transfer", "to": "node-0"}, {"leader": "node-0"}, send("Rome")]),
+    }
+}
+
+#[test]
+fn the_screens_describe_the_run() {
+    assert_eq!(indexes(&world_at(LESSON, (1, 2)), 0), (2, 3));
+    let world = world_at(LESSON, (1, 4));
+    assert_eq!([0, 1].map(|id| indexes(&world, id)), [(2, 3); 2]);
+    assert_eq!(city(&world_at(LESSON, (2, 2)), 0).as_deref(), Some("Rome"));
+    assert_eq!(world_at(LESSON, (2, 3)).leader(), None);
+    assert_eq!(world_at(LESSON, (4, 1)).leader(), Some(NodeId(1)));
+    assert_eq!(world_at(LESSON, (4, 2)).leader(), Some(NodeId(3)));
+    assert_eq!(world_at(LESSON, (5, 1)).leader(), Some(NodeId(1)));
+}
 
 /// Whether a cluster of so many servers commits a write after these have crashed.
 fn survives(nodes: u32, lost: impl Iterator<Item = u32>) -> bool {
@@ -58,7 +77,7 @@ fn of_two_sites_only_the_smaller_may_fail() {
 
 #[test]
 fn the_right_placements_survive_the_loss_of_each_site_and_the_others_do_not() {
-    let lesson = lesson(16);
+    let lesson = lesson(LESSON);
     let Question::Several(choices) = &lesson.prediction.answer else { panic!("several are right") };
     let right = (0..choices.len()).filter(|choice| !may_fail(&choices[*choice].say).contains(&false));
     assert_eq!(lesson.answer(), Some(RightAnswer::Choices(right.collect())));
@@ -66,7 +85,7 @@ fn the_right_placements_survive_the_loss_of_each_site_and_the_others_do_not() {
 
 #[test]
 fn a_commit_takes_4_ms_within_a_site_and_82_ms_between_sites() {
-    let lesson = lesson(16);
+    let lesson = lesson(LESSON);
     let times = |start| [0, 1, 2, 3, 4].map(|leader| commit_time(start, leader).0);
     let three_and_two = lesson.tasks[0].start.as_ref().expect("a run of its own");
     assert_eq!(times(three_and_two), [4_000, 4_000, 4_000, 82_000, 82_000]);
@@ -75,7 +94,7 @@ fn a_commit_takes_4_ms_within_a_site_and_82_ms_between_sites() {
 
 #[test]
 fn a_message_takes_1_ms_within_a_site_and_40_ms_between_sites() {
-    let Lesson { start, guide, tasks, .. } = lesson(16);
+    let Lesson { start, guide, tasks, .. } = lesson(LESSON);
     let scenes = guide.scenes.iter().map(|scene| (&scene.start, &scene.sites));
     let task = tasks[0].start.as_ref().zip(guide.tasks_sites[0].as_ref());
     let runs =
@@ -106,4 +125,18 @@ fn a_file_must_put_each_server_into_one_of_several_sites() {
         let mistakes = Lesson::from_json(&file.to_string()).expect_err(mistake).to_string();
         assert!(mistakes.contains(mistake), "{mistakes}");
     }
+}
+
+#[test]
+fn the_task_is_also_solved_by_a_slow_write_and_then_an_election() {
+    let way = r#"{ "at_ms": 740, "do": "set", "client": "you", "key": "city", "value": "Rome" },
+                 { "at_ms": 900, "do": "crash", "node": "node-3" },
+                 { "at_ms": 900, "do": "crash", "node": "node-4" },
+                 { "at_ms": 3000, "do": "set", "client": "you", "key": "city", "value": "Rome" }"#;
+    assert_solves(LESSON, way);
+}
+
+#[test]
+fn the_city_may_be_typed_in_small_letters() {
+    assert_solved_in_small_letters(LESSON, "Rome");
 }

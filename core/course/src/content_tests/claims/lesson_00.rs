@@ -1,0 +1,39 @@
+//! Why Raft?
+
+use super::*;
+
+const LESSON: usize = 0;
+
+pub(super) fn claims() -> Claims {
+    Claims {
+        answer: RightAnswer::Choice(0),
+        in_flight: &[
+            ((3, 5), &[AppendEntries]),
+            // Here, heartbeats and their answers overlap, so some are always in flight.
+            ((6, 2), &[AppendEntries]),
+        ],
+        last_hint: json!([on("crash", 1), send("Paris")]),
+    }
+}
+
+#[test]
+fn the_screens_describe_the_run() {
+    let world = world_at(LESSON, (3, 5));
+    assert_eq!(
+        [0, 1, 2].map(|id| indexes(&world, id)),
+        [(1, 2), (1, 1), (1, 1)],
+        "only the leader has the request"
+    );
+}
+
+#[test]
+fn the_task_is_also_solved_if_the_client_asks_the_crashed_leader_first() {
+    let way = r#"{ "at_ms": 305, "do": "crash", "node": "node-0" },
+                 { "at_ms": 310, "do": "set", "client": "you", "key": "city", "value": "Paris", "to": "node-0" }"#;
+    assert_solves(LESSON, way);
+}
+
+#[test]
+fn the_city_may_be_typed_in_small_letters() {
+    assert_solved_in_small_letters(LESSON, "Paris");
+}

@@ -1,0 +1,31 @@
+//! Two crowns
+
+use super::*;
+
+const LESSON: usize = 3;
+
+pub(super) fn claims() -> Claims {
+    Claims {
+        answer: RightAnswer::Choice(1),
+        in_flight: &[],
+        last_hint: json!([isolate(0), {"leaders": 2}, {"do": "heal"}]),
+    }
+}
+
+#[test]
+fn the_screens_describe_the_run() {
+    let world = world_at(LESSON, (4, 1));
+    assert_eq!((term(&world, 0), world.leading().map(|leader| leader.current_term().0)), (1, Some(2)));
+}
+
+#[test]
+fn the_first_card_is_not_done_by_half_of_what_it_asks() {
+    assert_first_card_needs_isolation_and_write(LESSON);
+}
+
+/// A copy of a message would reach the old leader although its links are still cut.
+#[test]
+fn the_task_forbids_to_duplicate_a_message() {
+    let duplicate = &steps(r#"{ "at_ms": 900, "do": "duplicate", "to": "node-0" }"#)[0];
+    assert!(lesson(LESSON).tasks[0].forbids(&duplicate.command).is_some());
+}

@@ -1,0 +1,28 @@
+//! Who may win?
+
+use super::*;
+
+const LESSON: usize = 6;
+
+pub(super) fn claims() -> Claims {
+    Claims {
+        answer: RightAnswer::Nodes([1, 3, 4].map(NodeId).to_vec()),
+        in_flight: &[((1, 3), &[RequestVoteReply]), ((3, 2), &[RequestVote])],
+        last_hint: json!([on("timeout", 1)]),
+    }
+}
+
+#[test]
+fn the_screens_describe_the_run() {
+    let world = world_at(LESSON, (1, 4));
+    assert_eq!(world.leader(), None);
+    assert_eq!((0..7).filter(|id| last(&world, *id).index > last(&world, 1).index).count(), 4);
+    let world = world_at(LESSON, (3, 2));
+    assert_eq!((term(&world, 6), last(&world, 6).term.0), (8, 3));
+    assert!((1..6).all(|id| term(&world, id) < 8 && last(&world, id).term > last(&world, 6).term));
+}
+
+#[test]
+fn the_task_is_lost_once_node_1_has_caught_up() {
+    assert_loses(LESSON, r#"{ "at_ms": 310, "do": "timeout", "node": "node-0" }"#);
+}

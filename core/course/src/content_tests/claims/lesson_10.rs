@@ -1,0 +1,32 @@
+//! The server that comes back
+
+use super::*;
+
+const LESSON: usize = 10;
+
+pub(super) fn claims() -> Claims {
+    Claims {
+        answer: RightAnswer::Choice(1),
+        in_flight: &[],
+        last_hint: json!([cuts_towards_leader(), send("Oslo")]),
+    }
+}
+
+fn cuts_towards_leader() -> Value {
+    (1..5).map(|from| json!({"do": "cut", "from": NodeId(from), "to": "node-0", "both": false})).collect()
+}
+
+#[test]
+fn the_screens_describe_the_run() {
+    let world = world_at(LESSON, (4, 1));
+    assert!((0..4).all(|id| last(&world, id) > last(&world, 4) && term(&world, id) < term(&world, 4)));
+    assert_eq!(world_at(LESSON, (4, 3)).leader(), None);
+
+    let world = world_at(LESSON, (4, 7));
+    assert_eq!((node(&world, 4).role(), term(&world, 4)), (RoleName::PreCandidate, 1));
+    let world = world_at(LESSON, (4, 8));
+    assert_eq!(
+        (world.leader(), term(&world, 0), node(&world, 4).role()),
+        (Some(NodeId(0)), 1, RoleName::Follower)
+    );
+}

@@ -1,0 +1,18 @@
+//! Asked twice, done once
+
+use super::*;
+
+const LESSON: usize = 12;
+
+pub(super) fn claims() -> Claims {
+    Claims {
+        answer: RightAnswer::Choice(1),
+        in_flight: &[((3, 2), &[AppendEntries, AppendEntriesReply])],
+        last_hint: json!([on("crash", 0), {"entry": {"index": 5, "on": 4}}, on("restart", 0)]),
+    }
+}
+
+#[test]
+fn the_task_is_lost_once_the_first_leader_has_answered() {
+    assert_loses(LESSON, "");
+}
