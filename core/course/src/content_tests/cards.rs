@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::claims::claims;
 use super::{lessons, screen_of};
 use crate::attempt::{Attempt, Page};
-use crate::lesson::{Lesson, library};
+use crate::lesson::{Lesson, Question, RightAnswer, library, sheets};
 use crate::progress::LessonProgress;
 
 /// So a page can be reworded, and the same servers stand out.
@@ -80,5 +80,25 @@ fn the_runs_keep_every_property() {
 fn the_answers_are_those_that_the_lessons_explain() {
     for (number, (stem, lesson)) in lessons().into_iter().enumerate() {
         assert_eq!(lesson.answer(), Some(claims(number).answer), "{stem}");
+    }
+}
+
+/// Without a reason in the file, the page only says what has happened in the run.
+#[test]
+fn every_wrong_choice_has_a_reason_of_its_own() {
+    let on_sheets = sheets().into_iter().flat_map(|(_, sheet)| sheet.questions).map(|(_, question)| question);
+    for lesson in lessons().into_iter().map(|(_, lesson)| lesson).chain(on_sheets) {
+        let (Question::Choices(choices) | Question::Several(choices)) = &lesson.prediction.answer else {
+            continue;
+        };
+        for (position, choice) in choices.iter().enumerate() {
+            let is_explained = lesson.guide.reasons[position].is_some();
+            assert!(
+                is_explained || lesson.answer() == Some(RightAnswer::Choice(position)),
+                "{}: {}",
+                lesson.title,
+                choice.say
+            );
+        }
     }
 }

@@ -117,13 +117,19 @@ fn the_course_names_the_usual_terms_once_each() {
 }
 
 #[test]
-fn the_first_sheet_follows_the_rule_that_it_asks_about_and_the_paper_that_it_cites() {
+fn the_first_sheet_follows_the_rule_that_it_asks_about() {
     let lessons = lessons();
-    let before = &lessons[..=sheets()[0].1.after];
-    for words in ["**log matching**", "**Raft paper**"] {
-        let mut pages = before.iter().flat_map(|(_, lesson)| &lesson.guide.cards);
-        assert!(pages.any(|page| page.say.contains(words)), "{words}");
-    }
+    let mut pages = lessons[..=sheets()[0].1.after].iter().flat_map(|(_, lesson)| &lesson.guide.cards);
+    assert!(pages.any(|page| page.say.contains("**log matching**")));
+}
+
+/// The page cites the paper with the answer to each question in which the student is a server.
+#[test]
+fn the_first_answer_that_cites_the_paper_introduces_it() {
+    let mut questions = sheets().into_iter().flat_map(|(_, sheet)| sheet.questions);
+    let first =
+        questions.find(|(_, question)| matches!(question.prediction.answer, Question::Decides { .. }));
+    assert!(first.expect("there is one").1.prediction.because.contains("**Raft paper**"));
 }
 
 #[test]

@@ -37,3 +37,10 @@ fn the_task_is_also_solved_if_the_client_asks_the_crashed_leader_first() {
 fn the_city_may_be_typed_in_small_letters() {
     assert_solved_in_small_letters(LESSON, "Paris");
 }
+
+#[test]
+fn rome_is_final_while_node_2_is_down() {
+    let world = world_at(LESSON, (5, 2));
+    assert_eq!([0, 1].map(|id| city(&world, id) == Some("Rome".to_owned())), [true; 2]);
+    assert!(world.machines()[2].node().is_none());
+}

@@ -7,7 +7,7 @@ const LESSON: usize = 1;
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Nodes(vec![NodeId(1)]),
-        in_flight: &[((3, 2), &[RequestVote])],
+        in_flight: &[((3, 2), &[RequestVote]), ((4, 6), &[RequestVote]), ((4, 7), &[AppendEntries])],
         last_hint: json!([on("timeout", 3)]),
     }
 }
@@ -25,4 +25,16 @@ fn the_screens_describe_the_run() {
     assert_eq!(world_at(LESSON, (4, 2)).leader(), Some(NodeId(1)));
     let world = world_at(LESSON, (4, 4));
     assert_eq!((world.leader(), term(&world, 3)), (Some(NodeId(3)), 2));
+}
+
+#[test]
+fn of_two_candidates_in_one_term_only_one_gets_a_majority() {
+    let world = world_at(LESSON, (4, 6));
+    assert_eq!([0, 3].map(|id| (node(&world, id).role(), term(&world, id))), [(RoleName::Candidate, 1); 2]);
+    let world = world_at(LESSON, (4, 7));
+    assert_eq!(
+        [0, 1, 2, 3, 4].map(|id| node(&world, id).voted_for()),
+        [0, 0, 3, 3, 3].map(|id| Some(NodeId(id)))
+    );
+    assert_eq!((world.leader(), term(&world, 3)), (Some(NodeId(3)), 1));
 }

@@ -7,7 +7,7 @@ const LESSON: usize = 7;
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choice(0),
-        in_flight: &[((4, 4), &[AppendEntries])],
+        in_flight: &[((4, 3), &[AppendEntries])],
         last_hint: json!([
             on("crash", 0), on("restart", 4), {"do": "heal"}, on("timeout", 4), {"leader": "node-4"}, on("restart", 0)
         ]),
@@ -17,7 +17,7 @@ pub(super) fn claims() -> Claims {
 #[test]
 fn the_screens_describe_the_run() {
     assert!(node(&world_at(LESSON, (1, 2)), 0).commit_index() < Index(2));
-    let world = world_at(LESSON, (4, 3));
+    let world = world_at(LESSON, (4, 2));
     assert_eq!([1, 2, 3].map(|id| last(&world, 4) > last(&world, id)), [false, true, true]);
 }
 

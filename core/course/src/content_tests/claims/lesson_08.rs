@@ -30,3 +30,10 @@ fn the_task_is_also_solved_if_the_new_leader_lacks_just_one_answer() {
                  { "at_ms": 440, "do": "heal", "from": "node-0", "to": "node-2" }"#;
     assert_solves(LESSON, way);
 }
+
+#[test]
+fn node_0_and_node_2_have_not_heard_of_term_2_when_node_0_commits() {
+    let world = world_at(LESSON, (4, 2));
+    assert_eq!([0, 2].map(|id| term(&world, id)), [1, 1]);
+    assert_eq!(indexes(&world, 0), (2, 2));
+}

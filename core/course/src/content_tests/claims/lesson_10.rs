@@ -22,11 +22,18 @@ fn the_screens_describe_the_run() {
     assert!((0..4).all(|id| last(&world, id) > last(&world, 4) && term(&world, id) < term(&world, 4)));
     assert_eq!(world_at(LESSON, (4, 3)).leader(), None);
 
-    let world = world_at(LESSON, (4, 7));
+    let world = world_at(LESSON, (4, 6));
     assert_eq!((node(&world, 4).role(), term(&world, 4)), (RoleName::PreCandidate, 1));
-    let world = world_at(LESSON, (4, 8));
+    let world = world_at(LESSON, (4, 7));
     assert_eq!(
         (world.leader(), term(&world, 0), node(&world, 4).role()),
         (Some(NodeId(0)), 1, RoleName::Follower)
     );
+}
+
+#[test]
+fn node_0_steps_down_although_nobody_replaces_it() {
+    let world = world_at(LESSON, (4, 2));
+    assert_eq!((world.leader(), term(&world, 0)), (None, term(&world, 4)));
+    assert_eq!(world_at(LESSON, (4, 4)).leader(), Some(NodeId(0)));
 }

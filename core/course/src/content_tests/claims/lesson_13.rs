@@ -1,6 +1,9 @@
 //! Changing the members
 
+use mini_raft_protocol::Rule;
+
 use super::*;
+use crate::what_if::risk::{Risk, risk};
 
 const LESSON: usize = 13;
 
@@ -40,4 +43,29 @@ fn the_task_is_also_solved_by_a_larger_cluster() {
 #[test]
 fn the_city_may_be_typed_in_small_letters() {
     assert_solved_in_small_letters(LESSON, "Rome");
+}
+
+#[test]
+fn the_removal_can_still_be_lost_when_the_question_is_asked() {
+    let world = world_at(LESSON, (2, 1));
+    assert!(matches!(risk(&world, NodeId(3), last(&world, 3)), Risk::Rival(_)));
+}
+
+#[test]
+fn of_two_majorities_that_share_nobody_only_the_old_one_commits() {
+    let world = world_at(LESSON, (4, 3));
+    let is_joint = |id| node(&world, id).configuration().is_joint();
+    assert_eq!([0, 1, 2, 3, 4].map(is_joint), [true, false, false, true, true]);
+    let world = world_at(LESSON, (4, 4));
+    assert_eq!([0, 2].map(|id| node(&world, id).role()), [RoleName::Leader; 2]);
+    assert_eq!([0, 2].map(|id| indexes(&world, id)), [(2, 3), (3, 3)]);
+}
+
+#[test]
+fn without_the_joint_majorities_both_sides_commit() {
+    let mut scene = lesson(LESSON).guide.scenes.remove(0);
+    scene.start.scenario.setup.without = vec![Rule::JointNeedsBoth];
+    let run = scene.start.play(&scene.steps, Vec::new(), scene.until).expect("a short run");
+    assert!([0, 2].into_iter().all(|id| node(run.world(), id).commit_index() >= Index(3)));
+    assert_ne!(node(run.world(), 0).log().get(Index(3)), node(run.world(), 2).log().get(Index(3)));
 }

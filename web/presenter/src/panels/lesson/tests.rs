@@ -323,6 +323,22 @@ fn an_answer_keeps_its_choices_with_a_mark_and_a_reason_at_each() {
 }
 
 #[test]
+fn a_wrong_number_server_or_entry_gets_its_own_reason() {
+    for (link, said, reason) in [
+        ("#lesson=1.2", "node-4", "Its timer was still running when node-1 asked."),
+        ("#lesson=2.2", "1", "With the leader, that is only 2 of 5 servers: not a majority."),
+        ("#lesson=2.2", "3", "The leader needs only a majority, and its own copy counts too."),
+        ("#lesson=4.2", "0", "A candidate votes for itself, and that vote counts."),
+        ("#lesson=4.2", "2", "A second vote must come from another server, but each has already voted."),
+        ("#lesson=5.3", "entry 2 of term 1", "The leader has the same entry, so nothing conflicts."),
+    ] {
+        let answer = lesson_view(&answered(link, &[said])).and_then(|view| view.answer).expect(link);
+        let mistake = answer.choices.iter().find(|choice| choice.sign == ChoiceSign::Mistaken).expect(link);
+        assert_eq!(mistake.why, reason);
+    }
+}
+
+#[test]
 fn a_jump_to_an_answer_shows_its_proof_and_back_shows_the_question() {
     let mut session = answered("#lesson=15.3", &[]);
     let is_broken = |session: &PageSession| !session.run().present().checks().broken().is_empty();

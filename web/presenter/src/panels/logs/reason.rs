@@ -142,7 +142,7 @@ mod tests {
 
     #[test]
     fn the_winner_is_marked_at_the_entry_with_which_it_asked() {
-        let view = log_view(&opened_at_page("#lesson=7.4", 4), 40);
+        let view = log_view(&opened_at_page("#lesson=7.4", 3), 40);
         assert_eq!(view.rows[4].last, 3);
         assert_eq!(view.notes[4].decisive, [2]);
     }

@@ -10,9 +10,9 @@ use mini_raft_course::progress::LessonProgress;
 
 use super::stored_answers;
 use crate::msg::Unit;
-use crate::session::course::reasons::reasons;
+use crate::session::course::reasons::{reasons, why_not_number};
 use crate::text::{self, condition, lesson as texts};
-use crate::{t, tr, trn};
+use crate::{tr, trn};
 
 /// A possible answer, once the question is answered or skipped.
 #[derive(Clone, Debug, PartialEq)]
@@ -137,8 +137,7 @@ fn explained_choices(
     match &lesson.prediction.answer {
         Question::Number { .. } => {
             if let (Some(AnswerPart::Number(typed)), [AnswerPart::Number(count)]) = (wrong, right) {
-                let why = if typed < *count { t!("That is too few.") } else { t!("That is too many.") };
-                explained.push((AnswerPart::Number(typed), why.to_owned()));
+                explained.push((AnswerPart::Number(typed), why_not_number(lesson, typed, *count)));
             }
             let because = texts::words(unit, &lesson.prediction.because);
             for count in right {

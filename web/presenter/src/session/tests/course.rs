@@ -162,7 +162,7 @@ fn the_form_begins_with_the_city_that_the_page_asks_for() {
         (0, Page::Card(12), Some("Paris")),
         (0, Page::Task(0), Some("Paris")),
         (2, Page::Task(0), Some("Rome")),
-        (3, Page::Card(1), Some("Rome")),
+        (3, Page::Card(1), None),
         (9, Page::Task(0), Some("Bergen")),
         (14, Page::Task(0), Some("Lima")),
     ] {
