@@ -86,8 +86,7 @@ fn the_answers_are_those_that_the_lessons_explain() {
 /// Without a reason in the file, the page only says what has happened in the run.
 #[test]
 fn every_wrong_choice_has_a_reason_of_its_own() {
-    let on_sheets = sheets().into_iter().flat_map(|(_, sheet)| sheet.questions).map(|(_, question)| question);
-    for lesson in lessons().into_iter().map(|(_, lesson)| lesson).chain(on_sheets) {
+    for lesson in lessons_and_questions() {
         let (Question::Choices(choices) | Question::Several(choices)) = &lesson.prediction.answer else {
             continue;
         };
@@ -101,4 +100,17 @@ fn every_wrong_choice_has_a_reason_of_its_own() {
             );
         }
     }
+}
+
+/// The page makes this check only for a teacher's lesson. It finds an entry in `about` that a screen does not show.
+#[test]
+fn every_lesson_and_question_passes_the_check_of_a_lesson() {
+    for lesson in lessons_and_questions() {
+        lesson.verify().unwrap_or_else(|mistakes| panic!("{}: {mistakes}", lesson.title));
+    }
+}
+
+fn lessons_and_questions() -> Vec<Lesson> {
+    let questions = sheets().into_iter().flat_map(|(_, sheet)| sheet.questions).map(|(_, question)| question);
+    lessons().into_iter().map(|(_, lesson)| lesson).chain(questions).collect()
 }
