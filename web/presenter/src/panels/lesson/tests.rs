@@ -327,7 +327,7 @@ fn a_wrong_number_server_or_entry_gets_its_own_reason() {
     for (link, said, reason) in [
         ("#lesson=1.2", "node-4", "Its timer was still running when node-1 asked."),
         ("#lesson=2.2", "1", "With the leader, that is only 2 of 5 servers: not a majority."),
-        ("#lesson=2.2", "3", "The leader needs only a majority, and its own copy counts too."),
+        ("#lesson=2.2", "3", "A majority is enough, and the leader counts itself too."),
         ("#lesson=4.2", "0", "A candidate votes for itself, and that vote counts."),
         ("#lesson=4.2", "2", "A second vote must come from another server, but each has already voted."),
         ("#lesson=5.3", "entry 2 of term 1", "The leader has the same entry, so nothing conflicts."),

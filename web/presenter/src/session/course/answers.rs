@@ -121,7 +121,12 @@ fn explained_decisions(case: &Case, wrong: Option<AnswerPart>) -> Vec<(AnswerPar
     };
     let mut explained = vec![(AnswerPart::Decision(case.decision.clone()), text::decision::clause(case))];
     if let Some(other) = wrong.or(opposite.map(AnswerPart::Decision)) {
-        explained.push((other, tr!("That breaks this rule.")));
+        let why = if other == AnswerPart::Decision(Decision::RefuseEntries) {
+            tr!("You may refuse only if the term is old, or the entry before does not match.")
+        } else {
+            tr!("That breaks this rule.")
+        };
+        explained.push((other, why));
     }
     explained
 }

@@ -110,7 +110,7 @@ pub(super) fn why_not_number(lesson: &Lesson, typed: u64, count: u64) -> String 
                 copies = typed + 1
             )
         } else {
-            tr!("The leader needs only a majority, and its own copy counts too.")
+            tr!("A majority is enough, and the leader counts itself too.")
         }
     } else if count == 1 && own_votes(lesson) == servers {
         if is_too_few {
