@@ -323,7 +323,7 @@ fn an_answer_keeps_its_choices_with_a_mark_and_a_reason_at_each() {
 }
 
 #[test]
-fn a_wrong_number_server_or_entry_gets_its_own_reason() {
+fn a_wrong_number_server_entry_or_decision_gets_its_own_reason() {
     for (link, said, reason) in [
         ("#lesson=1.2", "node-4", "Its timer was still running when node-1 asked."),
         ("#lesson=2.2", "1", "With the leader, that is only 2 of 5 servers: not a majority."),
@@ -331,6 +331,12 @@ fn a_wrong_number_server_or_entry_gets_its_own_reason() {
         ("#lesson=4.2", "0", "A candidate votes for itself, and that vote counts."),
         ("#lesson=4.2", "2", "A second vote must come from another server, but each has already voted."),
         ("#lesson=5.3", "entry 2 of term 1", "The leader has the same entry, so nothing conflicts."),
+        (
+            "#questions=1.6",
+            "refuse the message",
+            "You may refuse only if the term is old, or the entry before does not match.",
+        ),
+        ("#questions=2.6", "commit index 4", "You do not know that a majority has entry 4."),
     ] {
         let answer = lesson_view(&answered(link, &[said])).and_then(|view| view.answer).expect(link);
         let mistake = answer.choices.iter().find(|choice| choice.sign == ChoiceSign::Mistaken).expect(link);

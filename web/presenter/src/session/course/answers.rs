@@ -10,7 +10,7 @@ use mini_raft_course::progress::LessonProgress;
 
 use super::stored_answers;
 use crate::msg::Unit;
-use crate::session::course::reasons::{reasons, why_not_number};
+use crate::session::course::reasons::{reasons, why_not_decision, why_not_number};
 use crate::text::{self, condition, lesson as texts};
 use crate::{tr, trn};
 
@@ -121,11 +121,7 @@ fn explained_decisions(case: &Case, wrong: Option<AnswerPart>) -> Vec<(AnswerPar
     };
     let mut explained = vec![(AnswerPart::Decision(case.decision.clone()), text::decision::clause(case))];
     if let Some(other) = wrong.or(opposite.map(AnswerPart::Decision)) {
-        let why = if other == AnswerPart::Decision(Decision::RefuseEntries) {
-            tr!("You may refuse only if the term is old, or the entry before does not match.")
-        } else {
-            tr!("That breaks this rule.")
-        };
+        let why = why_not_decision(case, &other);
         explained.push((other, why));
     }
     explained

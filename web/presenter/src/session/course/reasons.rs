@@ -4,7 +4,9 @@ use mini_raft_core::lesson::{Lesson, Mark, Question, RightAnswer};
 use mini_raft_core::raft::{EntryId, Fact, NodeId, RoleName};
 use mini_raft_core::scenario::EventLike;
 use mini_raft_core::sim::{Event, EventKind, World};
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Attempt;
+use mini_raft_course::decision::{Case, Decision};
 use mini_raft_course::what_if::ballot::{Ballot, ballot};
 use serde_json::Value;
 
@@ -97,6 +99,25 @@ fn why_not_elected(lesson: &Lesson, node: NodeId) -> String {
         }
     }
     tr!("It is not elected.")
+}
+
+/// Says why a server must not decide like this. The sentence follows the rule that gives the right decision.
+pub(super) fn why_not_decision(case: &Case, wrong: &AnswerPart) -> String {
+    match (wrong, &case.decision) {
+        (AnswerPart::Decision(Decision::RefuseEntries), _) => {
+            tr!("You may refuse only if the term is old, or the entry before does not match.")
+        }
+        (&AnswerPart::Decision(Decision::CommitIndex(index)), Decision::CommitIndex(right))
+            if index > *right =>
+        {
+            if case.server.log.contains(&EntryId { index, term: case.server.term }) {
+                tr!("You do not know that a majority has entry {index}.")
+            } else {
+                tr!("Entry {index} is from an older term, so its copies do not count.")
+            }
+        }
+        _ => tr!("That breaks this rule."),
+    }
 }
 
 /// Says why the student's number is wrong, where `count` is the right one.
