@@ -32,7 +32,7 @@ fn tags(session: &PageSession, node: usize) -> Vec<String> {
     shown(session).faces[node].tags.iter().map(|tag| tag.words.clone()).collect()
 }
 
-/// Returns what a screen reader and an exported picture say. Beside a card, the note does not show it.
+/// Returns all that there is to say about the stage. Beside a card, the note does not show it.
 fn report_sentences(session: &PageSession) -> Vec<String> {
     reports(&shown(session)).into_iter().flat_map(|report| report.sentences).collect()
 }

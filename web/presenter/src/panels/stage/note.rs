@@ -45,11 +45,11 @@ impl Report {
 /// Only the reports of the highest rank are shown, but never one below `Group`, and `Named` also beside `Wrong`.
 /// Their first sentences get room first, and details fill the rest.
 pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
-    // A second voice would compete with the card.
-    if scene.narration == Narration::Card {
-        return Vec::new();
-    }
     let mut reports = reports(scene);
+    // A second voice would compete with the card. But a teacher's card may leave a red ring or a reason to the note.
+    if scene.narration == Narration::Card {
+        reports.retain(|report| scene.is_teachers_lesson && report.rank >= Rank::Wrong);
+    }
     // A caption leaves only a selection, a violation and the picture of a reason to explain.
     if scene.narration.is_caption() {
         reports.retain(|report| report.rank >= Rank::Named);

@@ -36,6 +36,7 @@ pub struct Scene {
     pub geometry: Geometry,
     /// Who tells what happens. That decides what is left for the note.
     pub(super) narration: Narration,
+    pub(super) is_teachers_lesson: bool,
     /// The face of each server. Empty for a message log, which proves neither values nor what a server has counted.
     pub faces: Vec<Face>,
     pub clients: Vec<ClientView>,
@@ -86,6 +87,7 @@ pub(crate) fn scene_on(session: &PageSession, screen: Screen) -> Scene {
     let mut scene = Scene {
         geometry: stage.geometry.clone(),
         narration: screen.narration,
+        is_teachers_lesson: session.course.shows_teachers_lesson(session.run()),
         faces: Vec::new(),
         clients: if screen.parts.has(Part::Clients) { clients(&moment) } else { Vec::new() },
         groups: groups(&moment),

@@ -125,6 +125,10 @@ impl Course {
         explains && self.about_present(run).is_some_and(|about| about.is_written)
     }
 
+    pub(crate) fn shows_teachers_lesson(&self, run: &ActiveRun) -> bool {
+        self.lesson_of(run).is_some_and(|open| open.own_file.is_some())
+    }
+
     /// Whether the run is at the moment that the current page describes.
     pub fn describes_present(&self, run: &ActiveRun) -> bool {
         self.lesson_of(run).is_some_and(|open| run.now() == open.attempt.moment())

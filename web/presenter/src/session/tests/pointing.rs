@@ -83,6 +83,13 @@ fn only_the_servers_that_a_card_names_keep_their_news() {
 }
 
 #[test]
+fn the_note_explains_the_picture_of_a_reason_beside_a_teachers_card() {
+    let session = with_card(json!({ "say": "Look at the logs.", "shows": "voting_rule" }));
+    let scene = scene(&session);
+    assert_eq!(note(&scene, f64::INFINITY)[0].sentences, scene.reason_sentences);
+}
+
+#[test]
 fn no_screen_of_the_course_but_a_task_has_a_second_voice() {
     for lesson in 0..mini_raft_course::lesson::library().len() {
         let mut session = opened(&format!("#lesson={lesson}"));
