@@ -266,7 +266,11 @@ impl ClusterClient {
     async fn probe(&self, node: &NodeUrl, within: Duration) -> Result<(), NoResponse> {
         // `/version` costs a busy node the least, but a relay would answer it in the node's place.
         let path = if node.is_behind_proxy() { "/v1/status" } else { "/version" };
-        self.http.exchange(node, &ApiRequest::get(path.to_owned()), within).await?;
+        let reply = self.http.exchange(node, &ApiRequest::get(path.to_owned()), within).await?;
+        // A relay that cannot reach the node says so itself.
+        if node.is_behind_proxy() && reply.status.is_server_error() {
+            return Err(NoResponse::NotSent(ReportedProblem::of(&reply).text()));
+        }
         Ok(())
     }
 

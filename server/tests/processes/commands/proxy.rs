@@ -25,6 +25,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio_rustls::TlsAcceptor;
 
+use crate::fake_nodes::{fake, problem};
 use crate::fixture::{
     BlockOn, Launch, Process, STEADY, TOKEN, TestCluster, code, let_pass, mini_raft, stderr, stdout, until,
 };
@@ -250,6 +251,18 @@ fn a_transfer_through_a_relay_avoids_a_paused_node() {
     test.pause("node-0");
     let said = test.done(&["transfer", "node-2", "--timeout", "60s", "--url", &urls.join(",")]);
     assert!(said.contains("node-2 leads"), "{said}");
+}
+
+#[test]
+fn a_transfer_avoids_a_node_that_its_relay_cannot_reach() {
+    let test = TestCluster::start(3, &[STEADY]);
+    test.make_leader("node-1");
+    let (relay, requests) = fake(vec![problem(504, "timeout", "not_applied")]).block_on();
+    let urls = format!("{relay}/v1/cluster/node-0,{}", test.url("node-1"));
+    let said = test.done(&["transfer", "node-2", "--timeout", "60s", "--url", &urls]);
+    assert!(said.contains("node-2 leads"), "{said}");
+    let asked = requests.asked();
+    assert!(!asked.is_empty() && asked.iter().all(|request| request.what.starts_with("GET ")), "{asked:?}");
 }
 
 #[test]
