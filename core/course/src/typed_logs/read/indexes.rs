@@ -46,6 +46,9 @@ fn is_row_of_indexes(
     if !counts_up || numbers.is_empty() || is_about_server(line) {
         return false;
     }
+    if !has_known_title(line) && has_numbers_within_sentence(line) {
+        return false;
+    }
     let count = numbers.len();
     if title(line).any(|word| word.kind.is_any(words::INDEX)) {
         // `index 3` only mentions an index.
@@ -56,7 +59,7 @@ fn is_row_of_indexes(
     if !is_at_top || count < 2 || below.is_empty() {
         return false;
     }
-    // `Problem 2, part 3`
+    // `2 and 3 crash`
     if !line.windows(count).any(|run| run.iter().all(|token| token.kind.is_number())) {
         return false;
     }
@@ -71,6 +74,13 @@ fn is_row_of_indexes(
     // `1 2` is a common log. Only longer rows are worth reporting as ambiguous if they do not look like a header.
     let is_likely = is_likely_header(line, count, below);
     (is_likely || count > 2) && notes.choose(Choice::FirstRowIsIndexes, is_likely)
+}
+
+/// Recognises `Is entry 2, 3 or 4 safe?`. A title stands on one side of the numbers only.
+fn has_numbers_within_sentence(line: &[Token]) -> bool {
+    let mut from_first_number = line.iter().skip_while(|token| !token.kind.is_number());
+    line[0].kind.is_word()
+        && from_first_number.any(|token| token.kind.is_word() || matches!(token.kind, Kind::Stop(_)))
 }
 
 /// Returns whether a first line with `count` numbers is rather a header than a log. It can only be if its name differs

@@ -10,6 +10,8 @@ pub(super) struct Segment<'t> {
     pub(super) mark: Option<&'t Token>,
     /// Its tokens without a [`Kind::Stop`] or a [`Kind::Item`]. There is at least one.
     pub(super) tokens: Vec<Token>,
+    /// Whether it is written as a sentence, as `Leader?` and `2 and 3 crash.` are, but not `Follower: 1 2.`
+    pub(super) is_prose: bool,
 }
 
 pub(super) fn segments(line: &[Token]) -> Vec<Segment<'_>> {
@@ -17,6 +19,8 @@ pub(super) fn segments(line: &[Token]) -> Vec<Segment<'_>> {
     for mut written in line.split_inclusive(|token| matches!(token.kind, Kind::Stop(_))) {
         let mut tokens = written.to_vec();
         let stop = tokens.pop_if(|last| matches!(last.kind, Kind::Stop(_)));
+        let is_prose = stop.as_ref().is_some_and(|stop| matches!(stop.kind, Kind::Stop('.' | '?')))
+            && is_worded_as_sentence(&tokens);
         if stop.is_some_and(|stop| stop.kind != Kind::Stop('?')) {
             written = &written[..tokens.len()];
         }
@@ -32,10 +36,16 @@ pub(super) fn segments(line: &[Token]) -> Vec<Segment<'_>> {
         }
         if !tokens.is_empty() {
             replace_items(&mut tokens);
-            segments.push(Segment { written, mark, tokens });
+            segments.push(Segment { written, mark, tokens, is_prose });
         }
     }
     segments
+}
+
+fn is_worded_as_sentence(tokens: &[Token]) -> bool {
+    let has_capital = tokens.first().is_some_and(|first| first.text().starts_with(char::is_uppercase));
+    let has_unknown_word = tokens.iter().any(|token| token.kind.is_unknown_word());
+    (has_capital || has_unknown_word) && !tokens.iter().any(|token| token.kind.is_label())
 }
 
 /// The letters in `(a) 1 1 (b) 1` are names. Those in `S1: 1 (a) 2 (b)` may be commands.

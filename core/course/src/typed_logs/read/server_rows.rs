@@ -27,6 +27,8 @@ pub(super) struct ServerRow<'t> {
     pub(super) parts: Vec<Facts<'t>>,
     /// The colon of a line such as `S1:`. Without entries, its log is then empty.
     pub(super) heading: Option<&'t Token>,
+    /// Whether it is a row only if it has a log, which may stand below `S1 has the log:`.
+    pub(super) needs_log: bool,
     /// Why it cannot be read.
     pub(super) error: Option<ReadError>,
     pub(super) tokens: Vec<&'t Token>,
@@ -40,6 +42,7 @@ impl<'t> ServerRow<'t> {
             mark: None,
             parts: Vec::new(),
             heading: None,
+            needs_log: false,
             error: None,
             tokens: tokens.iter().collect(),
         }
@@ -103,7 +106,7 @@ impl<'t> Finder<'t, '_> {
             let tokens = &segment.tokens[..];
             let rest = match first_name(tokens) {
                 Some(name) => self.read_named(segment, name),
-                None if self.read_nameless(tokens)? => &[],
+                None if !segment.is_prose && self.read_nameless(tokens)? => &[],
                 None => tokens,
             };
             if rest.is_empty() {
@@ -125,7 +128,7 @@ impl<'t> Finder<'t, '_> {
     fn read_named(&mut self, segment: &'t Segment<'t>, first_name: usize) -> &'t [Token] {
         let (opening, mut rest) = segment.tokens.split_at(first_name);
         let title = title(opening);
-        if title.is_none() && !is_prefix_of_output(opening, rest) {
+        if title.is_none() && !is_prefix_of_output(opening, rest) && !is_noun_of_row(opening, rest) {
             return &segment.tokens;
         }
         let first_row = self.rows.len();
@@ -223,6 +226,7 @@ fn named_row(tokens: &[Token]) -> Option<(ServerRow<'_>, &[Token])> {
     match Facts::read(said) {
         Ok(facts) if facts.has_log() || heading.is_some() || begins_like_row(said) => {
             row.heading = heading;
+            row.needs_log = !begins_like_row(said);
             row.parts.push(facts);
         }
         Err(error) if begins_like_row(said) => row.error = Some(error),
@@ -293,6 +297,16 @@ fn title(opening: &[Token]) -> Option<Facts<'_>> {
 fn is_prefix_of_output(opening: &[Token], rest: &[Token]) -> bool {
     let is_in_brackets = opening.first().is_some_and(|first| first.kind == Kind::Open);
     has_log_field(rest) || (is_in_brackets && !opening.iter().any(|word| word.kind.is_any(words::NUMBERED)))
+}
+
+/// Recognises the words before the name in `Process P1: 1 2` and `Log for S1: 1 2`.
+fn is_noun_of_row(opening: &[Token], rest: &[Token]) -> bool {
+    let is_noun = match opening {
+        [noun] => noun.kind.is_unknown_word() && !noun.kind.is_any(words::NUMBERED),
+        [log, preposition] => log.kind.is_any(words::LOG) && preposition.kind.is_any(words::PREPOSITION),
+        _ => false,
+    };
+    is_noun && rest.get(1).is_some_and(|colon| colon.kind == Kind::Label(':'))
 }
 
 fn has_log_field(tokens: &[Token]) -> bool {

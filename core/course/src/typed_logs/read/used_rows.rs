@@ -18,7 +18,8 @@ pub(super) fn used_rows<'r, 't>(
         // Below `S1: 1` and `S2: 1`, the line `a) 1 1 2` is an answer to choose from. A single log above it is not a
         // cluster: Figure 7 has the leader there.
         let is_answer = is_in_list && logs_above > 1;
-        if is_answer || (!row.has_log() && (has_log_elsewhere(row, rows) || is_mere_mark(row, rows))) {
+        let needs_log = row.needs_log || has_log_elsewhere(row, rows) || is_mere_mark(row, rows);
+        if is_answer || (needs_log && !row.has_log()) {
             notes.skipped.extend(row.tokens.iter().copied().chain(row.mark).cloned());
             continue;
         }

@@ -21,6 +21,10 @@ const SENTENCES: &[&str] = &[
     "At first, S3 has 1 1",
     "S1 then appends 5.",
     "S4 joins later.",
+    "S4 joins later:",
+    "S4 has crashed:",
+    "Entries 2, 3, 4 were lost.",
+    "Empty logs vote for anybody.",
     "Term 2 is empty",
     // Sizes
     "Most clusters have seven servers.",
@@ -60,6 +64,8 @@ const SENTENCES: &[&str] = &[
     "b) [3 points] S2 fails.",
     "2. 3 servers fail",
     "Is 2 4 4 possible?",
+    "Is entry 2, 3 or 4 committed?",
+    "Which of the entries 2, 3, 4 are safe?",
     "None of them",
 ];
 
@@ -90,13 +96,32 @@ fn answers_to_choose_from_are_not_servers() {
 
 #[test]
 fn the_rest_of_a_row_gives_no_other_server_a_log_or_a_state() {
-    for rest in ["; matchIndex: S4 = 2; S5 = 1", ". S1 is down", " (S1 is down)"] {
+    for rest in
+        ["; matchIndex: S4 = 2; S5 = 1", ". S1 is down", ". Leader?", ". Crashes. Returns.", " (S1 is down)"]
+    {
         let reading = TypedLogs::read(&format!("{LOGS}{rest}")).expect(rest);
         assert_eq!(reading.logs, read(LOGS), "{rest}");
         assert!(reading.unused_lines.is_empty() && reading.skipped[0].line == 3, "{rest}");
     }
     let refused = TypedLogs::read(&format!("{LOGS}, matchIndex: S4 = 2, S5 = 1"));
     assert_eq!(refused.map_err(|error| error.line), Err(3));
+}
+
+#[test]
+fn a_sentence_is_not_a_log_among_logs_without_names() {
+    for sentence in ["2, 3 and 4 crash.", "None.", "Entries 2, 4 survive."] {
+        let reading = TypedLogs::read(&format!("2 4\n2 4\n2\n{sentence}")).expect(sentence);
+        assert_eq!((reading.logs, reading.unused_lines), (read(LOGS), vec![4]), "{sentence}");
+    }
+}
+
+#[test]
+fn words_around_a_name_and_a_full_stop_leave_a_row_a_row() {
+    for row in ["Machine S3: 2", "INFO S3: [2]", "Log for S3: 2", "S3 has the log:\n2", "Follower: 2."] {
+        assert_eq!(read(&format!("S1: 2 4\nS2: 2 4\n{row}")), read(LOGS), "{row}");
+    }
+    assert_eq!(read("S1: 2; term 3; down.").to_link(), "2,term3,down");
+    assert_eq!(read(&format!("1 2 3 index of entry\n{LOGS}")), read(LOGS));
 }
 
 #[test]
