@@ -61,9 +61,11 @@ impl Branching {
         tells_of_branch.then(|| NoticeView::short(Tone::Plain, title))
     }
 
-    /// Remembers that the user knows of the later steps in the present branch, so that the warning is not repeated.
-    pub(super) fn mark_warned_of_later_steps(&mut self, player: &Player) {
-        self.warned_of_later_steps = Some(player.run.branches().current().id);
+    /// Remembers that the user knows of the `later` steps, if there are any, so that a branch warns only once.
+    pub(super) fn mark_warned_of(&mut self, later: Range<usize>, player: &Player) {
+        if !later.is_empty() {
+            self.warned_of_later_steps = Some(player.run.branches().current().id);
+        }
     }
 }
 

@@ -96,9 +96,7 @@ impl PageSession {
         // The later steps of Play's scenario are only its client's requests.
         let later = if self.shows_play_scenario() { 0..0 } else { self.run().later_steps() };
         let news = self.branching.notice_after_commands(began_branch, later.clone(), &self.player);
-        if !later.is_empty() {
-            self.branching.mark_warned_of_later_steps(&self.player);
-        }
+        self.branching.mark_warned_of(later, &self.player);
         if let Some(notice) = advice.into_iter().chain(news).reduce(NoticeView::and) {
             self.player.notices.show_until_play(notice);
         }
