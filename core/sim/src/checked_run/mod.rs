@@ -36,6 +36,8 @@ pub struct Run {
     /// The time of the last item of the event queue that is done.
     last_item_at: Option<Micros>,
     pending: PendingSteps,
+    /// Why each impossible step was skipped, with the number of the event that reports it.
+    step_errors: Arc<Vec<(u64, CommandError)>>,
     judges: Vec<Judge>,
 }
 
@@ -95,6 +97,7 @@ impl Run {
             items: 0,
             last_item_at: None,
             pending: PendingSteps::default(),
+            step_errors: Arc::default(),
             judges: Vec::new(),
         };
         run.check(first, None, events);
@@ -113,6 +116,7 @@ impl Run {
             items: 0,
             last_item_at: None,
             pending: PendingSteps::default(),
+            step_errors: Arc::default(),
             judges: Vec::new(),
         }
     }
@@ -125,6 +129,12 @@ impl Run {
     /// The checks, and what they have found so far.
     pub fn checks(&self) -> &Checks {
         &self.checks
+    }
+
+    /// Returns why a step was impossible, if the past event with the number `seq` reports such a step.
+    #[doc(hidden)] // For the page only; not promised.
+    pub fn step_error(&self, seq: u64) -> Option<CommandError> {
+        self.step_errors.iter().find(|(event, _)| *event == seq).map(|(_, error)| *error)
     }
 
     /// The statistics of the last minute.
@@ -392,8 +402,9 @@ impl Run {
             StepOrigin::Person(_) => self.done - 1,
         };
         if let Err(error) = self.world.execute(command, events) {
-            let skipped = EventKind::Skipped { step, why: error.to_string(), error: Some(error) };
-            self.world.add_event(None, skipped, events);
+            let skipped = EventKind::Skipped { step, why: error.to_string() };
+            let seq = self.world.add_event(None, skipped, events);
+            Arc::make_mut(&mut self.step_errors).push((seq, error));
         }
         Some(step)
     }
@@ -408,7 +419,7 @@ impl Run {
         for position in first..events.len() {
             let cause = events[position].seq;
             if let Some((step, why)) = self.pending.observe(&events[position], step) {
-                self.world.add_event(Some(cause), EventKind::Skipped { step, why, error: None }, events);
+                self.world.add_event(Some(cause), EventKind::Skipped { step, why }, events);
             }
             self.metrics.observe(&events[position]);
             for violation in self.checks.observe(&events[position]) {
@@ -508,7 +519,7 @@ mod tests {
         let skipped: Vec<_> = events
             .iter()
             .filter_map(|event| match &event.kind {
-                EventKind::Skipped { step, why, .. } => Some((event.at, *step, why.as_str())),
+                EventKind::Skipped { step, why } => Some((event.at, *step, why.as_str())),
                 _ => None,
             })
             .collect();

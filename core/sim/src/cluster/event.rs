@@ -8,7 +8,6 @@ use mini_raft_protocol::{Body, Entry, EntryId, Fact, HardState, Index, Message, 
 use serde::{Deserialize, Serialize};
 
 use super::command::Command;
-use super::command_error::CommandError;
 use super::event_json;
 use crate::kv::{self, ClientId, Op, Outcome};
 
@@ -212,10 +211,6 @@ pub enum EventKind {
         step: usize,
         /// What prevented the step, in words for the user.
         why: String,
-        /// The same as a value, if the step was impossible; `None` if a server refused it later.
-        #[doc(hidden)] // For the page only; not promised.
-        #[serde(skip)]
-        error: Option<CommandError>,
     },
     /// A check found a violation of a property of Raft.
     #[serde(skip_deserializing)]

@@ -145,7 +145,7 @@ impl<'a> Fields<'a> {
             EventKind::Return { client, request, op, result, served_by } => {
                 Fields::Return { client, request: *request, op, result, served_by: *served_by }
             }
-            EventKind::Skipped { step, why, .. } => Fields::Skipped { step: *step, why },
+            EventKind::Skipped { step, why } => Fields::Skipped { step: *step, why },
             EventKind::Violation(violation) => Fields::Violation(violation),
             EventKind::Wipe | EventKind::Pause | EventKind::Resume => Fields::Nothing,
             // These have no line.

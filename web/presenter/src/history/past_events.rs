@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use mini_raft_core::raft::{Fact, NodeId};
+use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Event, EventKind};
 
 use super::important_events::ImportantEvents;
@@ -11,6 +12,8 @@ use super::writes::WriteHistory;
 /// The remembered events of a run.
 #[derive(Clone, Copy)]
 pub struct Past<'a> {
+    /// The run at the present moment.
+    pub run: &'a Run,
     /// The latest events, in their order.
     pub events: &'a VecDeque<Event>,
     /// The important events, which are remembered for longer.

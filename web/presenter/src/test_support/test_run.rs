@@ -69,7 +69,13 @@ impl TestRun {
     }
 
     pub(crate) fn past(&self) -> Past<'_> {
-        Past { events: &self.events, important: &self.important, writes: &self.writes, is_recording: false }
+        Past {
+            run: &self.run,
+            events: &self.events,
+            important: &self.important,
+            writes: &self.writes,
+            is_recording: false,
+        }
     }
 
     pub(crate) fn analysis(&self) -> Analysis<'_> {

@@ -2,6 +2,7 @@
 
 use mini_raft_core::kv::Outcome;
 use mini_raft_core::raft::{Index, NodeId};
+use mini_raft_core::run::Run;
 use mini_raft_core::sim::command::{MessageFilter, TimerMove};
 use mini_raft_core::sim::event::{ClientError, SnapshotOrigin};
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, Target};
@@ -18,7 +19,17 @@ use crate::msg::is_you;
 use crate::stored_english::finding;
 use crate::{t, tr, trn};
 
-/// Describes an event in a sentence.
+/// Describes any past event of `run` in a sentence. Only the run knows why a step was impossible.
+pub(crate) fn event_in(run: &Run, happened: &Event) -> String {
+    if let EventKind::Skipped { step, .. } = happened.kind
+        && let Some(error) = run.step_error(happened.seq)
+    {
+        return detailed(brief_skipped(step), refusal::of_command(error)).whole();
+    }
+    event(happened)
+}
+
+/// Describes an event in a sentence. If it may be a skipped step, use `event_in`, which translates the reason.
 pub fn event(event: &Event) -> String {
     match &event.kind {
         // The details of a violation exist only in English. In other languages, only the checks show them.
@@ -170,15 +181,15 @@ fn sentence(event: &Event) -> Sentence {
             };
             detailed(brief, details)
         }
-        EventKind::Skipped { step, why, error } => {
-            // A server's later refusal exists only in English.
-            let why = error.map_or_else(|| why.clone(), refusal::of_command);
-            detailed(tr!("Step {step} of the scenario is skipped", step = step + 1), why)
-        }
+        EventKind::Skipped { step, why } => detailed(brief_skipped(*step), why),
         EventKind::Violation(violation) => {
             plain(tr!("{property} is violated", property = property(violation.property)))
         }
     }
+}
+
+fn brief_skipped(step: usize) -> String {
+    tr!("Step {step} of the scenario is skipped", step = step + 1)
 }
 
 /// Describes a command of the user or of a scenario as a clause: `the link from node-1 to node-3 is cut`.

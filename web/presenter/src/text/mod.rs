@@ -46,7 +46,7 @@ mod message;
 mod names;
 mod sentence;
 
-pub(crate) use event::{brief_event, drop_reason};
+pub(crate) use event::{brief_event, drop_reason, event_in};
 pub use event::{command, event, outcome};
 pub use literals::literals;
 pub(crate) use message::message;

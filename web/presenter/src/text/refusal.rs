@@ -156,8 +156,9 @@ mod tests {
         translate_only("{server} is not paused");
         let steps = vec![(Micros(10), Command::Resume { node: NodeId(2).into() })];
         let mut events = Vec::new();
-        Run::new(Setup::default(), steps, &mut events).run_until(Micros(10), &mut events);
-        let sentence = text::event(events.last().expect("the step has an event"));
+        let mut run = Run::new(Setup::default(), steps, &mut events);
+        run.run_until(Micros(10), &mut events);
+        let sentence = text::event_in(&run, events.last().expect("the step has an event"));
         assert!(sentence.contains("¡node-2 is not paused!"), "{sentence}");
     }
 }

@@ -408,7 +408,7 @@ fn an_event_without_a_node_has_no_leading_node_field() {
             r#"fault,"do":"transfer","to":"leader"}"#,
         ),
         (
-            elsewhere(EventKind::Skipped { step: 2, why: "there is no leader".to_owned(), error: None }),
+            elsewhere(EventKind::Skipped { step: 2, why: "there is no leader".to_owned() }),
             r#"skipped,"step":2,"why":"there is no leader"}"#,
         ),
         (

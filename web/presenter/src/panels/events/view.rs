@@ -1,11 +1,11 @@
 //! The view model of the list of events: the latest events that match the user's filter.
 
-use std::collections::VecDeque;
-
 use mini_raft_core::raft::Fact;
+use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Event, EventKind};
 
 use crate::history::event_filter::is_listed;
+use crate::history::past_events::Past;
 use crate::msg::{EventFilter, EventsAbout};
 use crate::session::{PageSession, Tone};
 use crate::text;
@@ -32,32 +32,36 @@ pub fn latest(session: &PageSession) -> Vec<EventLine> {
     let filter = session.view_options.event_filter;
     let past = session.past();
     match filter.about {
-        EventsAbout::Elections => lines(past.events, session.run().branch_milestones().iter(), filter),
-        _ => lines(past.events, past.important.milestones(), filter),
+        EventsAbout::Elections => lines(past, session.run().branch_milestones().iter(), filter),
+        _ => lines(past, past.important.milestones(), filter),
     }
 }
 
-/// Returns the latest events that match the filter, newest first: those in `events`, then older ones in `remembered`,
+/// Returns the latest events that match the filter, newest first: those in `past`, then older ones in `remembered`,
 /// which go back further.
 fn lines<'a>(
-    events: &'a VecDeque<Event>,
+    past: Past<'a>,
     remembered: impl DoubleEndedIterator<Item = &'a Event>,
     filter: EventFilter,
 ) -> Vec<EventLine> {
     // Without any events, no event in `remembered` is older.
-    let first = events.front().map_or(0, |event| event.seq);
+    let first = past.events.front().map_or(0, |event| event.seq);
     let older = remembered.rev().filter(|event| event.seq < first);
-    let newest_first = events.iter().rev().chain(older);
-    newest_first.filter(|event| is_listed(event, filter)).take(LINES_MAX).map(line).collect()
+    let newest_first = past.events.iter().rev().chain(older);
+    newest_first
+        .filter(|event| is_listed(event, filter))
+        .take(LINES_MAX)
+        .map(|event| line(past.run, event))
+        .collect()
 }
 
-fn line(event: &Event) -> EventLine {
+fn line(run: &Run, event: &Event) -> EventLine {
     EventLine {
         event: event.seq,
         at_us: event.at.0,
         term: event.node.map(|_| event.term.0),
         tone: tone(&event.kind),
-        text: text::event(event),
+        text: text::event_in(run, event),
     }
 }
 
@@ -86,7 +90,7 @@ mod tests {
     use crate::test_support::test_run::TestRun;
 
     fn texts(sample: &TestRun, filter: EventFilter) -> Vec<String> {
-        lines(&sample.events, sample.important.milestones(), filter)
+        lines(sample.past(), sample.important.milestones(), filter)
             .into_iter()
             .map(|line| line.text)
             .collect()

@@ -347,7 +347,7 @@ impl Player {
         let is_hidden = self.run.is_by_hand() && only_steers_move(last);
         // An important event, such as a crash or a new leader, has a sentence already.
         if !is_hidden && !self.announcer.has_news_of(last.seq) {
-            self.announcer.say(text::event(last));
+            self.announcer.say(text::event_in(self.run.present(), last));
         }
     }
 

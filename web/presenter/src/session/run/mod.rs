@@ -239,6 +239,7 @@ impl ActiveRun {
     /// The remembered events up to the present moment.
     pub fn past(&self) -> Past<'_> {
         Past {
+            run: self.present(),
             events: self.history.past(),
             important: self.history.important(),
             writes: &self.history.summary().writes,
