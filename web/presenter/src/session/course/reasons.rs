@@ -1,9 +1,9 @@
 //! Why each choice of a computed question is right or wrong, in a sentence.
 
 use mini_raft_core::lesson::{Lesson, Mark, Question, RightAnswer};
-use mini_raft_core::raft::{EntryId, Fact, NodeId, RoleName};
+use mini_raft_core::raft::{EntryId, Fact, Index, NodeId, RoleName};
 use mini_raft_core::scenario::EventLike;
-use mini_raft_core::sim::{Event, EventKind, World};
+use mini_raft_core::sim::{Command, Event, EventKind, World};
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Attempt;
 use mini_raft_course::decision::{Case, Decision};
@@ -60,7 +60,7 @@ fn reason(lesson: &Lesson, world: &World, mark: Mark, is_right: bool) -> String 
             if is_right {
                 tr!("It wins the election.")
             } else {
-                why_not_elected(lesson, node)
+                why_not_elected(lesson, event, node)
             }
         }
         (_, Mark::Node(_)) if is_right => tr!("Yes, it does in this run."),
@@ -75,7 +75,11 @@ fn reason(lesson: &Lesson, world: &World, mark: Mark, is_right: bool) -> String 
 /// Says why a server does not remove an entry from its log.
 fn why_kept(lesson: &Lesson, node: NodeId, entry: EntryId) -> String {
     let mut run = lesson.run();
-    run.run_until(lesson.until, &mut Vec::new());
+    let mut events = Vec::new();
+    run.run_until(lesson.until, &mut events);
+    if events.iter().any(|event| event.node == Some(node) && matches!(event.kind, EventKind::Wipe)) {
+        return tr!("No, not in this run.");
+    }
     match run.world().leading() {
         Some(leader) if leader.id() != node && leader.log().holds(entry) => {
             tr!("The leader has the same entry, so nothing conflicts.")
@@ -84,21 +88,35 @@ fn why_kept(lesson: &Lesson, node: NodeId, entry: EntryId) -> String {
     }
 }
 
-/// Says why a server does not become the leader.
-fn why_not_elected(lesson: &Lesson, node: NodeId) -> String {
+/// Says why a server does not win the election that `wanted` describes.
+fn why_not_elected(lesson: &Lesson, wanted: &EventLike, node: NodeId) -> String {
     let Some(winners) = lesson.answer() else { return String::new() };
-    for event in events(lesson).iter().filter(|event| event.node == Some(node)) {
+    let mut events = events(lesson);
+    events.retain(|event| event.node == Some(node));
+    let term = term_of(wanted);
+    for event in &events {
         match event.kind {
             EventKind::Fact(Fact::RoleChanged { from, to, .. }) if [from, to] != [RoleName::Follower; 2] => {
                 break;
             }
-            EventKind::Vote { candidate, .. } if includes(&winners, Mark::Node(candidate)) => {
+            EventKind::Vote { candidate, .. }
+                if includes(&winners, Mark::Node(candidate))
+                    && term.is_none_or(|term| term == event.term.0) =>
+            {
                 return tr!("Its timer was still running when {candidate} asked.");
             }
             _ => {}
         }
     }
-    tr!("It is not elected.")
+    if events.iter().any(is_election) { tr!("No, not in this run.") } else { tr!("It is not elected.") }
+}
+
+fn is_election(event: &Event) -> bool {
+    matches!(event.kind, EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }))
+}
+
+fn term_of(pattern: &EventLike) -> Option<u64> {
+    pattern.fields().get("term").and_then(Value::as_u64)
 }
 
 /// Says why a server must not decide like this. The sentence follows the rule that gives the right decision.
@@ -110,7 +128,8 @@ pub(super) fn why_not_decision(case: &Case, wrong: &AnswerPart) -> String {
         (&AnswerPart::Decision(Decision::CommitIndex(index)), Decision::CommitIndex(right))
             if index > *right =>
         {
-            if case.server.log.contains(&EntryId { index, term: case.server.term }) {
+            let is_of_own_term = case.server.log.contains(&EntryId { index, term: case.server.term });
+            if is_of_own_term || !knows_of_majority(case, index) {
                 tr!("You do not know that a majority has entry {index}.")
             } else {
                 tr!("Entry {index} is from an older term, so its copies do not count.")
@@ -120,11 +139,19 @@ pub(super) fn why_not_decision(case: &Case, wrong: &AnswerPart) -> String {
     }
 }
 
+/// Whether the leader knows that a majority has this entry. It counts itself too.
+fn knows_of_majority(case: &Case, index: Index) -> bool {
+    let followers = case.matches();
+    let copies = followers.iter().filter(|(_, match_index)| *match_index >= index).count() + 1;
+    copies >= majority_of(followers.len() + 1)
+}
+
 /// Says why the student's number is wrong, where `count` is the right one.
 pub(super) fn why_not_number(lesson: &Lesson, typed: u64, count: u64) -> String {
     let servers = lesson.start.scenario.setup.nodes as usize;
     let is_too_few = typed < count;
-    if counts_answers_before_commit(lesson) && count + 1 == majority_of(servers) as u64 {
+    let has_fixed_members = !changes_members(lesson);
+    if has_fixed_members && counts_answers_before_commit(lesson) && count + 1 == majority_of(servers) as u64 {
         if is_too_few {
             tr!(
                 "With the leader, that is only {copies} of {servers} servers: not a majority.",
@@ -133,7 +160,7 @@ pub(super) fn why_not_number(lesson: &Lesson, typed: u64, count: u64) -> String 
         } else {
             tr!("A majority is enough, and the leader counts itself too.")
         }
-    } else if count == 1 && own_votes(lesson) == servers {
+    } else if has_fixed_members && count == 1 && own_votes(lesson) == servers {
         if is_too_few {
             tr!("A candidate votes for itself, and that vote counts.")
         } else {
@@ -146,9 +173,17 @@ pub(super) fn why_not_number(lesson: &Lesson, typed: u64, count: u64) -> String 
     }
 }
 
+fn changes_members(lesson: &Lesson) -> bool {
+    let mut events = Vec::new();
+    lesson.run().run_until(lesson.until, &mut events);
+    events.iter().any(|event| matches!(event.kind, EventKind::Fault(Command::Members { .. })))
+}
+
 fn counts_answers_before_commit(lesson: &Lesson) -> bool {
     let Question::Number { count, before: Some(end) } = &lesson.prediction.answer else { return false };
-    has_field(count, "kind", "append-entries-reply") && has_field(end, "ev", "commit")
+    has_field(count, "ev", "deliver")
+        && has_field(count, "kind", "append-entries-reply")
+        && has_field(end, "ev", "commit")
 }
 
 /// Returns how many servers vote for themselves in the term whose votes the question counts. 0 for other questions.
@@ -157,7 +192,7 @@ fn own_votes(lesson: &Lesson) -> usize {
     if !has_field(count, "ev", "vote") || !count.fields().contains_key("for") {
         return 0;
     }
-    let Some(term) = count.fields().get("term").and_then(Value::as_u64) else { return 0 };
+    let Some(term) = term_of(count) else { return 0 };
     events(lesson).iter().filter(|event| event.term.0 == term && is_own_vote(event)).count()
 }
 
@@ -192,4 +227,36 @@ fn of_ballot(ballot: &Ballot) -> String {
         vote::missing_briefly(&would_miss(ballot))
     };
     sentences([trn!("It would get 1 vote.", "It would get {count} votes.", count)].into_iter().chain(lack))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn changed(file: &str, change: impl FnOnce(&mut Value)) -> Lesson {
+        let mut file: Value = serde_json::from_str(file).expect("JSON");
+        change(&mut file);
+        Lesson::from_json(&file.to_string()).expect("a lesson")
+    }
+
+    #[test]
+    fn the_reason_against_a_server_is_about_the_term_of_the_question() {
+        let lesson = changed(include_str!("../../../../../lessons/01_first_leader.json"), |file| {
+            file["prediction"]["answer"]["nodes"]["term"] = json!(2);
+        });
+        let reasons = reasons(&lesson);
+        let of_first_leader = reasons.iter().find(|(mark, _)| *mark == Mark::Node(NodeId(1)));
+        assert_eq!(of_first_leader.expect("it is a choice").1, "No, not in this run.");
+    }
+
+    #[test]
+    fn no_reason_counts_the_servers_of_a_run_that_changes_its_members() {
+        let lesson = changed(include_str!("../../../../../lessons/02_committed.json"), |file| {
+            let steps = file["scenario"]["steps"].as_array_mut().expect("a list");
+            steps.insert(1, json!({ "at_ms": 200, "do": "members", "remove": ["node-4"] }));
+        });
+        assert_eq!(why_not_number(&lesson, 1, 2), "That is too few.");
+    }
 }
