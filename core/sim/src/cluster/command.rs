@@ -52,6 +52,7 @@ impl Serialize for Target {
 /// - `command` in `core/sim/src/scenario/strategies.rs`: random steps for tests
 /// - `core/sim/src/swarm/faults.rs`: whether random runs contain the step, and `is_repair` in `core/sim/src/swarm/coverage.rs`: whether
 ///   it repairs something
+/// - `CommandOnNode` in `core/sim/src/trace/fields.rs`, if the step has a field `node`
 /// - `EVENTS` in `core/sim/src/scenario/event_like.rs`: which of its fields an expectation can name
 /// - `web/presenter/src/panels/scenarios/thumbnail.rs` and `kind_of` in `web/presenter/src/history/timeline_summary.rs`: whether the picture of a scenario
 ///   and the timeline show it

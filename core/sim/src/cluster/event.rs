@@ -34,7 +34,8 @@ pub struct Event {
 /// Traces, the feeds of real nodes and their recordings all have this JSON form: `ev` names the kind, and the other
 /// fields belong to it. Kinds that only a simulation can report are written, but never read.
 ///
-/// A new kind in traces also needs a line in `tests/src/reference_checker/format.rs`, and a row in `docs/formats.md`.
+/// A new kind in traces also needs its fields in `core/sim/src/trace/fields.rs`, a line in
+/// `tests/src/reference_checker/format.rs`, and a row in `docs/formats.md`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "ev", rename_all = "kebab-case")]
 pub enum EventKind {

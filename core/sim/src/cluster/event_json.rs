@@ -182,13 +182,12 @@ pub(crate) fn served_by<S: Serializer>(
     served_by.map(|(served_by, served_index)| Form { served_by, served_index }).serialize(serializer)
 }
 
-/// The content of a message. Its term (`msg_term`) follows `kind`; sender and receiver are fields of the event.
+/// The content of a message. Sender and receiver are fields of the event.
 pub(crate) mod payload {
     use super::*;
 
     #[derive(Serialize)]
     struct Request<'a> {
-        kind: MessageKind,
         client: &'a ClientId,
         request: u64,
         #[serde(flatten)]
@@ -199,7 +198,6 @@ pub(crate) mod payload {
 
     #[derive(Serialize)]
     struct Reply<'a> {
-        kind: MessageKind,
         client: &'a ClientId,
         request: u64,
         #[serde(flatten)]
@@ -240,17 +238,26 @@ pub(crate) mod payload {
         payload: &Arc<NetworkPayload>,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        let kind = payload.kind();
-        match &**payload {
+        #[derive(Serialize)]
+        struct Form<'a> {
+            kind: MessageKind,
+            #[serde(flatten, serialize_with = "fields")]
+            payload: &'a NetworkPayload,
+        }
+        Form { kind: payload.kind(), payload }.serialize(serializer)
+    }
+
+    /// Writes the fields that follow the `kind` and the term.
+    pub(crate) fn fields<S: Serializer>(payload: &NetworkPayload, serializer: S) -> Result<S::Ok, S::Error> {
+        match payload {
             NetworkPayload::Peer(Message { from: _, to: _, term: _, body }) => {
-                message::BodyForm::serialize(body, serializer)
+                message::body_fields(body, serializer)
             }
             NetworkPayload::Request { client, request, op, since } => {
-                Request { kind, client, request: *request, op, since_us: *since }.serialize(serializer)
+                Request { client, request: *request, op, since_us: *since }.serialize(serializer)
             }
             NetworkPayload::Reply { client, request, answer } => {
-                Reply { kind, client, request: *request, answer: AnswerForm::of(answer) }
-                    .serialize(serializer)
+                Reply { client, request: *request, answer: AnswerForm::of(answer) }.serialize(serializer)
             }
         }
     }

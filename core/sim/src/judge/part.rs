@@ -2,7 +2,6 @@
 //!
 //! A part is *settled* once its truth can no longer change, for example because its event has happened.
 
-use mini_raft_protocol::Fact;
 use mini_raft_protocol::time::Micros;
 
 use crate::cluster::{Event, EventKind, World};
@@ -246,34 +245,6 @@ fn changes_a_log(event: &Event) -> bool {
 /// Whether this is an event of the wanted kind.
 pub fn is_like(wanted: &EventLike, event: &Event) -> bool {
     // Most events are of another kind, and need no line.
-    wanted.ev() == ev(&event.kind) && trace::line_of(event).is_some_and(|line| wanted.matches(&line))
-}
-
-/// The name of an event in a trace; empty if the trace leaves it out.
-fn ev(kind: &EventKind) -> &'static str {
-    match kind {
-        EventKind::Fact(Fact::RoleChanged { .. }) => "role",
-        EventKind::Fact(Fact::ConfigurationInUse { .. }) => "config",
-        EventKind::Fact(_) | EventKind::Sight { .. } | EventKind::Untracked => "",
-        EventKind::Vote { .. } => "vote",
-        EventKind::Append { .. } => "append",
-        EventKind::Truncate { .. } => "truncate",
-        EventKind::Sync { .. } => "sync",
-        EventKind::Commit { .. } => "commit",
-        EventKind::Apply { .. } => "apply",
-        EventKind::Snapshot { .. } => "snapshot",
-        EventKind::Send { .. } => "send",
-        EventKind::Deliver { .. } => "deliver",
-        EventKind::Drop { .. } => "drop",
-        EventKind::Crash { .. } => "crash",
-        EventKind::Restart { .. } => "restart",
-        EventKind::Wipe => "wipe",
-        EventKind::Pause => "pause",
-        EventKind::Resume => "resume",
-        EventKind::Fault(_) => "fault",
-        EventKind::Invoke { .. } => "invoke",
-        EventKind::Return { .. } => "return",
-        EventKind::Skipped { .. } => "skipped",
-        EventKind::Violation(_) => "violation",
-    }
+    trace::event_name(&event.kind) == Some(wanted.ev())
+        && trace::line_of(event).is_some_and(|line| wanted.matches(&line))
 }

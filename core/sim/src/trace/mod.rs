@@ -18,10 +18,12 @@
 
 pub mod parts;
 
+mod fields;
 mod line;
 
 use mini_raft_protocol::time::Micros;
 
+pub(crate) use self::line::event_name;
 use crate::cluster::Event;
 use crate::hash::Fnv1a;
 use crate::json;

@@ -3,22 +3,40 @@
 //! The format does not depend on the driver of the core. The simulator uses these parts for its traces. A real server,
 //! which has other commands, uses them for the lines of its own events.
 
+use mini_raft_protocol::{Body, Configuration, Entry, Message, NodeId, Term};
 use serde::Serialize;
 
-pub use super::line::add_event;
-use super::line::split_after_field;
-use crate::cluster::event_json::message::{self, BodyForm};
+use super::line::Line;
+use crate::cluster::EventKind;
+use crate::cluster::event::MessageKind;
+use crate::cluster::event_json::message;
 use crate::json;
 pub use crate::json::CommandForm;
-use mini_raft_protocol::{Configuration, Entry, Message};
+
+/// Adds an event to a JSON object that already has fields: `ev`, the node and its term, and the event's own fields.
+/// Returns false and adds nothing if traces leave out this event.
+pub fn add_event(
+    out: &mut String,
+    node: Option<(NodeId, Term)>,
+    kind: &EventKind,
+    command: CommandForm,
+) -> bool {
+    let Some(line) = Line::of(node, kind) else { return false };
+    add_fields(out, &json::with_commands(&line, command));
+    true
+}
 
 /// Adds a message to a JSON object that already has fields: `kind`, `msg_term` and the message's own fields.
 pub fn add_message(out: &mut String, message: &Message, command: CommandForm) {
     #[derive(Serialize)]
-    struct BodyJson<'a>(#[serde(with = "BodyForm")] &'a mini_raft_protocol::Body);
-    let text = json::with_commands(&BodyJson(&message.body), command);
-    let (kind, rest) = split_after_field(&text, r#""kind":""#);
-    add_fields(out, &format!("{kind},\"msg_term\":{}{rest}", message.term));
+    struct Parts<'a> {
+        kind: MessageKind,
+        msg_term: Term,
+        #[serde(flatten, serialize_with = "message::body_fields")]
+        body: &'a Body,
+    }
+    let parts = Parts { kind: MessageKind::of(&message.body), msg_term: message.term, body: &message.body };
+    add_fields(out, &json::with_commands(&parts, command));
 }
 
 /// Adds a configuration to a JSON object that already has fields: `voters`, `learners`, `outgoing`, and `admitted` if

@@ -14,7 +14,26 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::{LastIncluded, LastLog, PrevLog, store};
 
-#[derive(Serialize, Deserialize)]
+/// Writes the fields of a message that follow its `kind` and its term.
+pub(crate) fn body_fields<S: Serializer>(body: &Body, serializer: S) -> Result<S::Ok, S::Error> {
+    match body {
+        Body::RequestVote(request) | Body::PreVote(request) => {
+            RequestVoteForm::serialize(request, serializer)
+        }
+        Body::RequestVoteReply(reply) | Body::PreVoteReply(reply) => {
+            VoteReplyForm::serialize(reply, serializer)
+        }
+        Body::AppendEntries(request) => AppendEntriesForm::serialize(request, serializer),
+        Body::AppendEntriesReply(reply) => AppendEntriesReplyForm::serialize(reply, serializer),
+        Body::InstallSnapshot(request) => InstallSnapshotForm::serialize(request, serializer),
+        Body::InstallSnapshotReply(reply) => InstallSnapshotReplyForm::serialize(reply, serializer),
+        Body::TimeoutNow => serializer.serialize_unit(),
+        Body::ReadIndex(request) => ReadIndexForm::serialize(request, serializer),
+        Body::ReadIndexReply(reply) => ReadIndexReplyForm::serialize(reply, serializer),
+    }
+}
+
+#[derive(Deserialize)]
 #[serde(remote = "Body", tag = "kind", rename_all = "kebab-case")]
 pub(crate) enum BodyForm {
     RequestVote(#[serde(with = "RequestVoteForm")] RequestVote),

@@ -2,16 +2,15 @@
 
 use std::sync::Arc;
 
-use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{
-    AppendEntries, AppendEntriesReply, AppendOutcome, Body, Entry, EntryId, HardState, Incarnation,
-    InstallSnapshot, InstallSnapshotReply, Message, Payload, ReadId, ReadIndex, ReadIndexReply, RequestVote,
-    RoleReason, Servers, VoteReply,
+    AppendEntries, AppendEntriesReply, AppendOutcome, Body, Configuration, Entry, EntryId, HardState,
+    Incarnation, Index, InstallSnapshot, InstallSnapshotReply, Message, Payload, ReadId, ReadIndex,
+    ReadIndexReply, RequestVote, RoleName, RoleReason, Servers, VoteReply,
 };
 
 use super::*;
 use crate::cluster::event::{ClientAnswer, ClientError, SnapshotOrigin, Violation};
-use crate::cluster::{Command, DropReason, Target};
+use crate::cluster::{Command, DropReason, NetworkPayload, Target};
 use crate::kv::{ClientId, Op, Outcome};
 
 /// Returns the line of an event on node-1 in term 5, without the beginning that all such lines share: `wipe}`.
@@ -31,7 +30,22 @@ fn line(node: Option<NodeId>, kind: EventKind) -> String {
     let mut line = String::new();
     let event = Event { seq: 0, at: Micros(1_500), cause: None, node, term: Term(5), kind };
     assert!(super::event(&event, &mut line), "it is part of the form");
+    assert_agrees_with_kind(&line, &event);
     line.strip_prefix(r#"{"t_us":1500,"ev":""#).expect("every line begins with its time").to_owned()
+}
+
+/// Recordings are read as [`EventKind`], so a line must have the fields of that type's own JSON.
+fn assert_agrees_with_kind(line: &str, event: &Event) {
+    // The lines `role` and `config` are not read as facts.
+    if matches!(event.kind, EventKind::Fact(_)) {
+        return;
+    }
+    let object = |text: &str| serde_json::from_str::<serde_json::Map<_, _>>(text).expect("it is an object");
+    let mut written = object(line);
+    written.retain(|name, _| !["t_us", "node", "term", "msg_term"].contains(&name.as_str()));
+    let mut own = object(&json::with_commands(&event.kind, command));
+    own.remove("node");
+    assert_eq!(written, own);
 }
 
 fn check(cases: impl IntoIterator<Item = (String, &'static str)>) {
@@ -359,6 +373,24 @@ fn an_operation_begins_and_ends_with_the_same_names() {
             ended(Err(ClientError::Unknown), None),
             r#"return,"client":"c1","request":3,"op":"delete","key":"k","ok":false,"error":"unknown"}"#,
         ),
+    ]);
+}
+
+#[test]
+fn a_command_to_a_node_keeps_all_fields_but_its_node() {
+    let node = Target::Node(NodeId(1));
+    let fault = |command| on_node(EventKind::Fault(command));
+    let sync = Some((Micros(500), Micros(2_000)));
+    check([
+        (
+            fault(Command::Disk { node, sync, fails: true }),
+            r#"fault,"do":"disk","sync_ms":[0.5,2],"fails":true}"#,
+        ),
+        (fault(Command::Disk { node, sync: None, fails: false }), r#"fault,"do":"disk"}"#),
+        (fault(Command::Clock { node, rate: 2.0 }), r#"fault,"do":"clock","rate":2.0}"#),
+        (fault(Command::Timeout { node }), r#"fault,"do":"timeout"}"#),
+        (fault(Command::Snapshot { node }), r#"fault,"do":"snapshot"}"#),
+        (elsewhere(EventKind::Fault(Command::Timeout { node })), r#"fault,"do":"timeout","node":"node-1"}"#),
     ]);
 }
 
