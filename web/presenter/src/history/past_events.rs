@@ -12,7 +12,7 @@ use super::writes::WriteHistory;
 /// The remembered events of a run.
 #[derive(Clone, Copy)]
 pub struct Past<'a> {
-    /// The run at the present moment.
+    /// The run, which knows why its steps were skipped.
     pub run: &'a Run,
     /// The latest events, in their order.
     pub events: &'a VecDeque<Event>,

@@ -52,7 +52,11 @@ impl SelectionState {
             return look(past);
         }
         let events = past.events.iter().chain(future.iter().take(EFFECTS_WITHIN)).cloned().collect();
-        look(Past { events: &events, ..past })
+        // Only a run that has reached a skipped step knows why it was skipped.
+        let selected = future.iter().find(|event| self.current == Selection::Event(event.seq));
+        let skipped = selected.filter(|event| matches!(event.kind, EventKind::Skipped { .. }));
+        let later_run = skipped.map(|event| player.run.timeline().at(event.at));
+        look(Past { run: later_run.as_ref().unwrap_or(past.run), events: &events, ..past })
     }
 
     /// The node whose menu is open.

@@ -1,10 +1,12 @@
 //! Tests of the keys that follow causes and effects.
 
 use mini_raft_core::sim::EventKind;
+use mini_raft_course::parts::Parts;
 
 use super::*;
 use crate::history::causes::{RootCause, chain};
 use crate::msg::{ClusterMsg, FieldName, LibraryMsg, NodeField, PlaybackMsg, SelectionMsg};
+use crate::panels::inspector::view::inspector_view;
 use crate::session::selection::{FORGOTTEN_FIELD, NO_CAUSE};
 
 fn playing_with_leader() -> (PageSession, u32) {
@@ -87,4 +89,23 @@ fn selecting_a_lost_message_selects_the_event_that_dropped_it() {
     session.update(SelectionMsg::Select(Selection::Message(id)));
     let ended = session.past().event(selected_event(&session)).expect("it is remembered");
     assert!(matches!(ended.kind, EventKind::Drop { message, .. } if message == id));
+}
+
+#[test]
+fn a_skipped_step_keeps_its_reason_when_the_user_goes_back_before_it() {
+    let text = r#"{"version":1,"nodes":3,"until_ms":300,"steps":[
+        {"at_ms":100,"do":"crash","node":"node-0"},{"at_ms":200,"do":"pause","node":"node-0"}]}"#;
+    let mut session = session();
+    session.open_scenario(Scenario::from_json(text).expect("it is a scenario"));
+    session.update(PlaybackMsg::RunTo { at_us: 210_000 });
+    let skipped = session.past().events.iter().find(|event| matches!(event.kind, EventKind::Skipped { .. }));
+    let skipped = skipped.expect("a server that is down cannot pause").seq;
+    session.update(SelectionMsg::Select(Selection::Event(skipped)));
+    let sentence = |session: &PageSession| inspector_view(session, Parts::ALL).why.map(|why| why.question);
+    let before = sentence(&session).expect("the event is described");
+    assert!(before.contains("node-0 is down or paused"), "{before}");
+    while session.now() >= Micros(200_000) {
+        session.update(PlaybackMsg::StepBack);
+    }
+    assert_eq!(sentence(&session), Some(before));
 }
