@@ -37,7 +37,7 @@ pub fn LinkSliders(
     let sliders = SLIDERS.into_iter().map(|(setting, name, scale)| {
         let value = Signal::derive(move || setting.value_in(&values.read()));
         let change = move |value: f64| {
-            let update = setting.update(value, values.get_untracked());
+            let update = setting.network_update(value, values.get_untracked());
             dispatcher.send(ClusterMsg::Network(NetworkUpdate { link, ..update }));
         };
         view! { <Slider name=name.get() scale value on_change=change/> }
@@ -56,7 +56,7 @@ impl LinkSetting {
     }
 
     /// Returns what changes when the slider moves to `value`.
-    fn update(self, value: f64, current: LinkValues) -> NetworkUpdate {
+    fn network_update(self, value: f64, current: LinkValues) -> NetworkUpdate {
         let mut update = NetworkUpdate::default();
         match self {
             // If the minimum passes the maximum, or the other way round, both get the new value.

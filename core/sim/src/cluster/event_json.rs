@@ -1,5 +1,5 @@
-//! The JSON form of events in traces, where it differs from the fields of [`EventKind`](super::EventKind). The same
-//! serde definitions write and read it.
+//! The JSON form of events in traces, where it differs from the fields of [`EventKind`](super::EventKind). That type
+//! reads lines with these forms, and `core/sim/src/trace/fields.rs` writes lines with them.
 
 use std::sync::Arc;
 

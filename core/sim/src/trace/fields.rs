@@ -1,6 +1,6 @@
 //! The fields that each kind of line has after its time, its name, and its node and term.
 //!
-//! A recording is read as [`EventKind`], so that type has the same names for them.
+//! Recordings are read back as [`EventKind`], so the names here must match its serde names. A test checks that.
 
 use std::sync::Arc;
 
