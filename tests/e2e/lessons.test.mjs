@@ -196,6 +196,20 @@ pageTest("A double click or tap turns one page, and the tab Learn leads to the c
   await course(page).waitFor();
 });
 
+pageTest("Somebody who goes on clicking goes on turning pages", { fragment: "#lesson=1.5" }, async ({ page }) => {
+  await choose(page, "node-3", "Time out");
+  await proceed(page);
+  await says(page, "Solved.");
+  await page.locator(".lesson-next").dblclick();
+  await frame(page);
+  const idea = await card(page).textContent();
+  await page.locator(".lesson-next").hover();
+  await page.mouse.down({ clickCount: 3 });
+  await page.mouse.up({ clickCount: 3 });
+  await frame(page);
+  assert.notEqual(await card(page).textContent(), idea);
+});
+
 pageTest("A link is cut in one direction without the laboratory", { fragment: "#lesson=10.5" }, async ({ page }) => {
   const { x, y } = await pointOnLane(page, "node-1", "node-0");
   await page.mouse.click(x, y);

@@ -52,7 +52,8 @@ fn filter_click(event: &MouseEvent) {
         return;
     };
     // A browser's own count of taps allows a distance at which the finger may mean another button.
-    let is_second = if IS_FINGER.get() { is_double_tap(first, click) } else { event.detail() > 1 };
+    // Its count of clicks goes on rising for somebody who pages quickly, so only the second one is held back.
+    let is_second = if IS_FINGER.get() { is_double_tap(first, click) } else { event.detail() == 2 };
     if is_second && (first.turns_page || click.turns_page) {
         event.prevent_default();
         event.stop_propagation();
