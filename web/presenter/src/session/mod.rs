@@ -285,6 +285,7 @@ impl PageSession {
             run.is_touched = true;
             // After Undo, for example, it would go on without the step that was taken back.
             self.course.stop_demo();
+            self.course.pause_if_changed(&mut self.player);
         }
     }
 
@@ -318,7 +319,10 @@ impl PageSession {
                 self.selection.update(msg, player, self.view_options.event_filter);
                 self.keep_present_in_diagram();
             }
-            Msg::Selection(msg) => self.selection.update(msg, player, self.view_options.event_filter),
+            Msg::Selection(msg) => {
+                self.selection.update(msg, player, self.view_options.event_filter);
+                self.course.on_select(self.selection.current(), player);
+            }
             Msg::Cluster(msg) => {
                 self.change_cluster(&msg);
                 self.deselect_message_in_play();

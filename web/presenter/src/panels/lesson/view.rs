@@ -318,7 +318,9 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
         Action::Demonstrate if session.player.is_playing() && open.has_demo() => {
             (t!("Playing …"), ButtonKind::Wait)
         }
-        Action::Demonstrate | Action::Play if session.player.is_playing() => {
+        Action::Demonstrate | Action::Play
+            if session.player.is_playing() && !open.is_changed(session.run()) =>
+        {
             (t!("Pause the run"), ButtonKind::Pause)
         }
         Action::Demonstrate if attempt.page() == Page::Question => (t!("See what happens"), ButtonKind::Play),

@@ -262,6 +262,22 @@ impl Course {
         self.lesson_of_mut(&player.run).is_some_and(|open| open.play_page_for(action, player))
     }
 
+    /// Lets the student's selection count as the main button, if that would make it.
+    pub(super) fn on_select(&mut self, selected: Selection, player: &Player) {
+        if let Some(open) = self.lesson_of_mut(&player.run) {
+            open.on_select(selected, player.run.present());
+        }
+    }
+
+    /// Pauses if the student has just changed the run of a card. It would otherwise play on to the next card, which
+    /// discards the change. A move by hand pauses at its own end.
+    pub(super) fn pause_if_changed(&self, player: &mut Player) {
+        let is_changed = self.lesson_of(&player.run).is_some_and(|open| open.is_changed(&player.run));
+        if is_changed && !player.run.is_by_hand() {
+            player.set_playing(false);
+        }
+    }
+
     /// Stops a demonstration, because the student has taken over.
     pub(super) fn stop_demo(&mut self) {
         if let Some(open) = &mut self.open {
@@ -352,7 +368,9 @@ impl Course {
     fn proceed(&mut self, player: &mut Player) {
         let Some(open) = self.lesson_of(&player.run) else { return };
         match open.attempt.action(player.run.present()) {
-            Action::Demonstrate | Action::Play if player.is_playing() => player.set_playing(false),
+            Action::Demonstrate | Action::Play if player.is_playing() && !open.is_changed(&player.run) => {
+                player.set_playing(false)
+            }
             Action::Demonstrate => self.change_open(|open| open.play_page(player)),
             Action::Play => player.set_playing(true),
             Action::Select(_) => self.change_open(|open| {

@@ -194,6 +194,15 @@ impl OpenLesson {
         true
     }
 
+    /// Notes that the student has selected this. If the main button would select the same, it need not any more.
+    pub(super) fn on_select(&mut self, selected: Selection, run: &Run) {
+        if let Action::Select(select) = self.attempt.action(run)
+            && selection(select, run.world()) == selected
+        {
+            self.attempt.take_selection();
+        }
+    }
+
     /// Begins the page again to which the run on the screen belongs.
     pub(super) fn start_over(&mut self, player: &mut Player) {
         let hints = self.attempt.state.hints;

@@ -240,6 +240,38 @@ fn the_same_action_on_another_server_changes_the_run_and_a_reload_still_says_so(
 }
 
 #[test]
+fn an_action_during_playback_pauses_and_the_button_returns_even_if_the_student_plays_on() {
+    let (mut tab, node) = before_a_crash();
+    tab.send(CourseMsg::Proceed);
+    let expected = outcome(&mut tab.session);
+
+    let (mut tab, _) = before_a_crash();
+    tab.send(ClusterMsg::Crash(node));
+    tab.send(ClusterMsg::Restart(node));
+    assert!(says_changed(&tab.session) && !tab.session.player.is_playing());
+    tab.send(PlaybackMsg::Play);
+    tab.send(CourseMsg::Proceed);
+    assert_eq!(outcome(&mut tab.session), expected);
+}
+
+#[test]
+fn to_select_what_the_button_would_select_counts_as_the_button() {
+    let mut session = session();
+    let action = |session: &PageSession| attempt(session).action(session.run().present());
+    for page in pages(&mut session, |session| matches!(action(session), Action::Select(_))) {
+        turn_to(&mut session, page);
+        session.update(CourseMsg::Proceed);
+        let wanted = session.selection.current();
+
+        turn_to(&mut session, page);
+        session.update(SelectionMsg::Select(Selection::Nothing));
+        assert_ne!(action(&session), Action::Next, "{page:?}");
+        session.update(SelectionMsg::Select(wanted));
+        assert_eq!(action(&session), Action::Next, "{page:?}");
+    }
+}
+
+#[test]
 fn each_server_and_entry_among_the_choices_can_be_chosen_in_the_picture_until_the_answer() {
     let mut session = session();
     let syllabus = &session.course.syllabus;
