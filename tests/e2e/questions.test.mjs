@@ -6,6 +6,13 @@ import { choose, frame, passes, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 import { card, course, openCourse, press, says, taskIsOpen } from "./lesson-actions.mjs";
 
+/** Answers that no choice is right. The page takes that only at the second press. */
+async function markNothing(page) {
+  await press(page, "That is my answer");
+  await says(page, "Nothing is marked.");
+  await press(page, "That is my answer");
+}
+
 pageTest("A sheet of questions is answered, and the course says how many were right", { fragment: "#questions=1.1" }, async ({ page }) => {
   await says(page, "Question 1 of 6");
   assert.deepEqual(await accessibilityFindings(page), []);
@@ -13,7 +20,7 @@ pageTest("A sheet of questions is answered, and the course says how many were ri
   await press(page, "That is my answer");
   await says(page, "That is right");
   await press(page, "Next question");
-  await press(page, "That is my answer");
+  await markNothing(page);
   await says(page, "You left it out.");
   assert.equal(await card(page).locator('[data-done="missed"]').count(), 1);
   await eventually(page, "its link", () => location.hash === "#questions=1.2");
@@ -24,7 +31,7 @@ pageTest("A sheet of questions is answered, and the course says how many were ri
 pageTest("A question keeps its cluster, shows its verdict after a double click, and can be answered again", { fragment: "#questions=3.2" }, async ({ page }) => {
   await choose(page, "node-3", "Crash");
   await page.getByText("it is about the servers as they are now").first().waitFor();
-  await press(page, "That is my answer");
+  await markNothing(page);
   await says(page, "Not quite.");
   await page.locator(".lesson-next").dispatchEvent("click", { detail: 2 });
   await frame(page);
@@ -44,7 +51,7 @@ pageTest("The handout of a question about timers has them, on one sheet", { frag
 
 pageTest("A wrong answer in practice is shown on the stage", { fragment: "#practice=3" }, async ({ page }) => {
   await says(page, "Practice 3");
-  await press(page, "That is my answer");
+  await markNothing(page);
   await says(page, "Not quite.");
   assert.deepEqual(await accessibilityFindings(page), []);
   const asked = await time(page);

@@ -36,8 +36,9 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
     let answer = move |event: SubmitEvent| {
         event.prevent_default();
         let mut said = said.get_untracked();
-        // Where several choices can be right, none may be.
-        if said.is_empty() && !many {
+        // Where several choices can be right, none may be. But the student must mean it.
+        let means_none = many && was_sent_empty.get_untracked();
+        if said.is_empty() && !means_none {
             was_sent_empty.set(true);
             request_animation_frame(|| browser::reveal_first(".lesson-missing"));
             return;
@@ -77,6 +78,8 @@ pub(super) fn Question(question: QuestionView) -> impl IntoView {
     let missing = move || {
         let words = if is_number {
             t!("Type a whole number from 0 to 99 first.")
+        } else if many {
+            t!("Nothing is marked. If that is your answer, press again.")
         } else {
             t!("Choose an answer first.")
         };

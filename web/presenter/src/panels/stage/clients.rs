@@ -37,6 +37,8 @@ pub struct ClientView {
     pub(super) has_stopped: bool,
     /// Whether its answer breaks a guarantee.
     pub is_wrong: bool,
+    /// Whether a lesson points at it.
+    pub is_subject: bool,
     /// The same words for the note, if its corner has no room for them.
     pub report: Option<Report>,
 }
@@ -166,6 +168,7 @@ fn stopped_view<'a>(moment: &Moment<'a>, position: u32, client: &'a Client) -> C
 fn client_view<'a>(moment: &Moment<'a>, position: u32, client: &'a Client) -> ClientView {
     let name = if is_you(client.id()) { YOU.to_owned() } else { client.id().to_string() };
     let mut view = ClientView {
+        is_subject: moment.is_about(&name),
         name,
         server: None,
         lines: Vec::new(),

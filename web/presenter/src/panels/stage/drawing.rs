@@ -219,6 +219,8 @@ fn person(geometry: &Geometry, position: u32, client: &ClientView, name: &str) -
     let whole_area = Rectangle { centre: Point::default(), width: width + room, height };
     let frame = if client.is_wrong {
         Figure::rounded("client-box client-wrong", whole_area, CORNER_RADIUS)
+    } else if client.is_subject {
+        Figure::rounded("client-box client-subject", whole_area, CORNER_RADIUS)
     } else if lines.is_empty() {
         Figure::rounded("client-idle", Rectangle { centre: at, width, height }, CORNER_RADIUS)
     } else {

@@ -109,7 +109,9 @@ pub(super) fn site_view(moment: &Moment, site: &Site) -> SiteView {
 /// Returns one side of a partition. Its heading says whether it can decide, once the student knows about roles.
 fn side(moment: &Moment, servers: &[NodeId]) -> GroupView {
     let Some(Side { share, power }) = moment.analysis.side(servers) else {
-        return GroupView::new(GroupKind::Minority, servers, vec![tr!("down")], Tone::Quiet);
+        // While no other side has a tint, this one would seem to be the only one that is cut off.
+        let kind = if moment.explains(Part::Roles) { GroupKind::Minority } else { GroupKind::Side };
+        return GroupView::new(kind, servers, vec![tr!("down")], Tone::Quiet);
     };
     if !moment.explains(Part::Roles) {
         let words = if servers.len() == 1 {

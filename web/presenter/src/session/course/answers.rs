@@ -191,18 +191,18 @@ fn why_log(logs: &Logs, position: usize) -> String {
     } else if let Some(fall) = log.windows(2).position(|pair| pair[0] > pair[1]) {
         tr!("The term goes down at entry {index}.", index = fall + 2)
     } else if let Some(term) = logs.term_with_two_pasts(position) {
-        tr!("Both logs have term {term}, but they differ before it.")
+        tr!("It differs from the top row before their term {term}.")
     } else if logs.beside.is_none() {
         tr!("It has no gap, and its terms never go down.")
     } else if shared == log.len() {
         trn!(
-            "The other log begins with the same entry.",
-            "The other log begins with the same {count} entries.",
+            "The top row begins with the same entry.",
+            "The top row begins with the same {count} entries.",
             shared,
             count = shared
         )
     } else {
-        tr!("The other log may have missed the entries from {index} on.", index = shared + 1)
+        tr!("The top row may never have got its entries from {index} on.", index = shared + 1)
     }
 }
 

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use crate::msg::{CourseMsg, Msg, PlaybackMsg, Selection, SelectionMsg};
 use crate::panels::logs::view::log_view;
+use crate::panels::stage::groups::GroupKind;
 use crate::panels::stage::note::note;
 use crate::panels::stage::scene::scene;
 use crate::session::PageSession;
@@ -80,6 +81,22 @@ fn only_the_servers_that_a_card_names_keep_their_news() {
 
     let unwritten = with_card(json!({ "say": "Look at node-2." }));
     assert!(with_badges(&unwritten).contains(&0), "nobody has said what the card is not about");
+}
+
+#[test]
+fn a_client_stands_out_only_if_the_card_names_it() {
+    let subjects = |session: &PageSession| -> Vec<String> {
+        let clients = scene(session).clients.into_iter();
+        clients.filter(|client| client.is_subject).map(|client| client.name).collect()
+    };
+    assert_eq!(subjects(&about(json!(["guest"]))), ["guest"]);
+    assert!(subjects(&about(json!(["node-0"]))).is_empty());
+}
+
+#[test]
+fn the_sides_that_are_cut_off_look_alike_before_the_question() {
+    let groups = scene(&opened("#lesson=7.1")).groups;
+    assert_eq!(groups.iter().map(|group| group.kind).collect::<Vec<_>>(), [GroupKind::Side; 3]);
 }
 
 #[test]
