@@ -202,12 +202,12 @@ pageTest("Somebody who goes on clicking goes on turning pages", { fragment: "#le
   await says(page, "Solved.");
   await page.locator(".lesson-next").dblclick();
   await frame(page);
-  const idea = await card(page).textContent();
+  const idea = await card(page).first().textContent();
   await page.locator(".lesson-next").hover();
   await page.mouse.down({ clickCount: 3 });
   await page.mouse.up({ clickCount: 3 });
   await frame(page);
-  assert.notEqual(await card(page).textContent(), idea);
+  assert.notEqual(await card(page).first().textContent(), idea);
 });
 
 pageTest("A link is cut in one direction without the laboratory", { fragment: "#lesson=10.5" }, async ({ page }) => {
