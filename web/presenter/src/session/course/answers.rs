@@ -191,7 +191,7 @@ fn why_log(logs: &Logs, position: usize) -> String {
     } else if let Some(fall) = log.windows(2).position(|pair| pair[0] > pair[1]) {
         tr!("The term goes down at entry {index}.", index = fall + 2)
     } else if let Some(term) = logs.term_with_two_pasts(position) {
-        tr!("It differs from the top row before their term {term}.")
+        tr!("It and the top row have term {term}, but differ before it.")
     } else if logs.beside.is_none() {
         tr!("It has no gap, and its terms never go down.")
     } else if shared == log.len() {
@@ -202,7 +202,7 @@ fn why_log(logs: &Logs, position: usize) -> String {
             count = shared
         )
     } else {
-        tr!("The top row may never have got its entries from {index} on.", index = shared + 1)
+        tr!("Its entries from {index} on may not have reached the top row.", index = shared + 1)
     }
 }
 
