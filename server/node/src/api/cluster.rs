@@ -31,7 +31,6 @@ pub(super) const FOLLOWERS_MAX: usize = 6;
 const RELAYED: [&str; 6] = ["kv", "status", "transfer", "snapshot", "members", EVENTS];
 /// The path of an endless stream.
 const EVENTS: &str = "events";
-const CHAOS: &str = "chaos/";
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -89,10 +88,12 @@ pub(super) async fn relay(
         let detail = format!("{node:?} is not a node of this cluster");
         return Problem::not_applied(StatusCode::NOT_FOUND, "not_found", detail).into_response();
     };
-    if path.starts_with(CHAOS) && !app.identity.chaos {
+    let is_chaos = path.starts_with("chaos/");
+    if is_chaos && !app.identity.chaos {
         return chaos::disabled(&app).into_response();
     }
-    let uri = if is_relayed(&path) { relayed_uri(request.uri(), &url) } else { None };
+    let is_relayed = RELAYED.contains(&path.as_str()) || path.starts_with("kv/") || is_chaos;
+    let uri = if is_relayed { relayed_uri(request.uri(), &url) } else { None };
     let Some(uri) = uri else {
         let detail = "this node does not relay requests for this path";
         return Problem::not_applied(StatusCode::NOT_FOUND, "not_found", detail).into_response();
@@ -110,19 +111,16 @@ pub(super) async fn relay(
     answer
 }
 
-/// The URI under which this node serves a request that it is asked to relay to itself; `None` for any other request.
+/// The URI of this node's feed, if it is asked to relay that to itself; `None` for any other request.
 ///
-/// A connection to itself would cut off the end of its feed when it stops, and it may be unable to reach its own address.
-pub(super) fn own_uri(asked: &Uri, own: NodeId) -> Option<Uri> {
+/// A connection to itself would cut off the end of the feed when the node stops. Other requests do take that way, because
+/// `status` learns from it whether the node answers at its advertised URL.
+pub(super) fn own_feed_uri(asked: &Uri, own: NodeId) -> Option<Uri> {
     let (node, path) = asked.path().strip_prefix("/v1/cluster/")?.split_once('/')?;
-    if node.parse::<NodeId>().ok()? != own || !is_relayed(path) {
+    if node.parse::<NodeId>().ok()? != own || path != EVENTS {
         return None;
     }
     relayed_uri(asked, "")
-}
-
-fn is_relayed(path: &str) -> bool {
-    RELAYED.contains(&path) || path.starts_with("kv/") || path.starts_with(CHAOS)
 }
 
 /// Turns `/v1/cluster/NODE/REST` into `URL/v1/REST`. It uses the raw URI, because a key must stay percent-encoded.
@@ -157,16 +155,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_serves_itself_only_what_it_would_relay_to_itself() {
-        let own = |asked| own_uri(&Uri::from_static(asked), NodeId(1)).map(|uri| uri.to_string());
+    fn a_node_serves_only_its_own_feed_without_a_relay() {
+        let own = |asked| own_feed_uri(&Uri::from_static(asked), NodeId(1)).map(|uri| uri.to_string());
         assert_eq!(own("/v1/cluster/node-1/events?from=start").as_deref(), Some("/v1/events?from=start"));
-        assert_eq!(own("/v1/cluster/node-1/kv/a%2Fb").as_deref(), Some("/v1/kv/a%2Fb"));
         for other in [
             "/v1/status",
             "/v1/cluster/events",
-            "/v1/cluster/node-10/status",
-            "/v1/cluster/node-1/backup",
-            "/v1/cluster/node-1/cluster/node-2/status",
+            "/v1/cluster/node-10/events",
+            "/v1/cluster/node-1/status",
+            "/v1/cluster/node-1/cluster/node-2/events",
         ] {
             assert_eq!(own(other), None, "{other}");
         }

@@ -34,7 +34,7 @@ impl Front {
     /// Answers any request, and adds the headers that all answers have.
     pub(super) async fn serve(self, request: hyper::Request<Incoming>) -> Result<Response, Infallible> {
         let mut request = request.map(Body::new);
-        if let Some(uri) = cluster::own_uri(request.uri(), self.app.id()) {
+        if let Some(uri) = cluster::own_feed_uri(request.uri(), self.app.id()) {
             *request.uri_mut() = uri;
         }
         let tls_url = self.app.tls_url.clone();
