@@ -133,7 +133,7 @@ fn the_first_answer_that_cites_the_paper_introduces_it() {
 }
 
 #[test]
-fn the_list_says_that_the_course_takes_about_fifty_five_minutes() {
+fn the_list_says_that_the_course_takes_about_an_hour() {
     let of_lessons: usize = lessons().iter().map(|(_, lesson)| minutes([lesson])).sum();
     let of_sheets: usize = sheets().iter().map(|(_, it)| minutes(it.questions.iter().map(|it| &it.1))).sum();
     assert!(
