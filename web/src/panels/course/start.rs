@@ -9,7 +9,7 @@ use super::use_open_lesson;
 use crate::state::{Refresh, use_run};
 
 /// Play says this without reading the lessons.
-const FIRST_LESSON: Phrase = phrase!("first lesson: 4 minutes");
+const FIRST_LESSON: Phrase = phrase!("first lesson: 3 minutes");
 
 /// The button that opens the next lesson.
 #[component]

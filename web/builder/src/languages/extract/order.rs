@@ -26,7 +26,7 @@ Send
 Speed
 Teach by hand
 Learn how
-first lesson: 4 minutes";
+first lesson: 3 minutes";
 
 /// The sources of Play and of the first five lessons, each as a part of its path.
 pub(super) const FIRST_SOURCES: &str = "
