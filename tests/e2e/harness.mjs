@@ -195,7 +195,7 @@ function watch(context, origin, complaints) {
   context.on("console", (message) => {
     if (message.type() === "error") complaints.push(`console: ${message.text()}`);
   });
-  context.on("weberror", (error) => complaints.push(`exception: ${error.error().stack ?? error.error()}`));
+  context.on("weberror", (error) => complaints.push(`exception: ${error.error().stack || error.error()}`));
   context.on("request", (request) => {
     const url = new URL(request.url());
     if (url.protocol.startsWith("http") && url.origin !== origin) complaints.push(`other host: ${url}`);
