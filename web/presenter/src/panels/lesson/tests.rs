@@ -262,7 +262,7 @@ fn a_page_is_about_its_first_server_unless_it_names_its_subject() {
         ("#lesson=8.1", &["node-0"][..]),
         ("#lesson=3.3", &[]),
         ("#lesson=10.4", &["node-0"]),
-        ("#lesson=12.3", &["guest"]),
+        ("#lesson=12.3", &["node-0", "guest"]),
         ("#lesson=12.5", &[]),
     ] {
         let mut session = PageSession::new(1.0);
