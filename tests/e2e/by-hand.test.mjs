@@ -317,6 +317,21 @@ pageTest("A lecture survives a reload, Enter goes from message to message, and S
   assert.equal(await page.locator(".slide").getByText(/⋯|Page Down/).filter({ visible: true }).count(), 0);
 });
 
+pageTest("A waiting message and the button of its menu keep the focus when they move", PROJECTOR, async ({ page }) => {
+  await afterTimeout(page);
+  for (const [name, width] of [["S1 → S2: all that waits", 1500], ["S1 → S2: deliver", 1280]]) {
+    const target = page.getByRole("button", { name });
+    await target.focus();
+    const frameOfWords = target.locator("rect").first();
+    const before = await frameOfWords.getAttribute("x");
+    await page.setViewportSize({ width, height: 720 });
+    await frameOfWords.and(page.locator(`:not([x="${before}"])`)).waitFor();
+    assert.equal(await target.and(page.locator(":focus")).count(), 1, name);
+  }
+  await page.keyboard.press("Enter");
+  await page.locator('.waiting [data-from="node-1"]:focus').waitFor();
+});
+
 const heightsOf = (page, selectors) =>
   page.evaluate((all) => all.map((selector) => document.querySelector(selector).getBoundingClientRect().height), selectors);
 

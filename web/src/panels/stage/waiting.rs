@@ -25,6 +25,8 @@ const UNSCALED_HEIGHT: f64 = 24.0;
 pub(super) type OpenMenu = RwSignal<Option<(String, Point)>>;
 
 /// For each link with waiting messages: a pill for each message that has room, and the button of the link's menu.
+///
+/// A button stays the same element when its place changes, so that it keeps the focus.
 #[component]
 pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoView {
     let dispatcher = use_dispatcher();
@@ -34,76 +36,112 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
         open.set(None);
         dispatcher.send(ClusterMsg::Release(id));
     };
-    // A stack is what one link shows. Its latest messages are pills, and its button stands for all the others.
-    let stack = move |Stack { link, form, pills, menu: (words, area), angle, font, .. }| {
-        let has_no_pills = pills.is_empty();
-        let all_have_pills = pills.len() == link.messages.len();
-        let menu = StoredValue::new((link.name.clone(), area.centre));
-        let is_open = move || open.read().as_ref().is_some_and(|(name, _)| *name == menu.read_value().0);
-        let toggle = move |_: Press| open.set((!untrack(is_open)).then(|| menu.get_value()));
-        // Scripts find every message, also one for which the button of the menu stands.
-        let stacked = link.messages[..link.messages.len() - pills.len()].iter().cloned();
-        let stacked = stacked.map(|message| stacked_message(message, area)).collect_view();
-        // Without pills, the button of the menu looks like the last message.
-        let latest = if has_no_pills { link.messages.last() } else { None };
-        let pills = pills.into_iter().map(|(message, area)| pill(message, area, angle, &link, deliver));
+    let link = move |first: Stack| {
+        let stack = Memo::new(move |_| {
+            let stacks = stacks.read();
+            stacks.iter().find(|stack| stack.link.name == first.link.name).unwrap_or(&first).clone()
+        });
+        let way = move || {
+            let lane = stack.read().link.lane;
+            line(lane.from, lane.to)
+        };
         view! {
-            <g font-size=font>
-                <path class="waiting-way" d=line(link.lane.from, link.lane.to)></path>
-                {pills.collect_view()}
-                <g
-                    role="button"
-                    tabindex="0"
-                    aria-label=tr!("{message}, {link}: all that waits", message = words, link = link.name)
-                    class:waiting-dots=all_have_pills
-                    aria-expanded=move || is_open().to_string()
-                    data-hue=latest.and_then(|message| message.style.hue)
-                    data-latest=latest.filter(|message| message.is_latest).map(|_| "")
-                    use:pressable=toggle
-                >
-                    {framed_words(words.clone(), area, (form == Form::Word).then_some(angle))}
-                    {stacked}
-                </g>
+            <g font-size=move || stack.read().font>
+                <path class="waiting-way" d=way></path>
+                <For each=move || stack.get().pills key=|(message, _)| message.id let:first>
+                    {pill(first, stack, deliver)}
+                </For>
+                {menu_button(stack, open)}
             </g>
         }
     };
-    view! { <g class="waiting" translate="no"><For each=move || stacks.get() key=stack_key children=stack/></g> }
+    view! {
+        <g class="waiting" translate="no">
+            <For each=move || stacks.get() key=|stack| stack.link.name.clone() children=link/>
+        </g>
+    }
 }
 
-/// Returns what must change for a stack to be drawn again.
-fn stack_key(stack: &Stack) -> (String, Vec<(u64, bool, String)>, String) {
-    let messages =
-        stack.link.messages.iter().map(|message| (message.id, message.is_latest, message.words.clone()));
-    let place = format!("{} {:.1}", stack.area.centre, stack.area.width);
-    (stack.link.name.clone(), messages.collect(), place)
-}
-
-/// A waiting message as a button that delivers it.
+/// A waiting message as a button that delivers it. `first` is the message and its place when it appears.
 fn pill<F: Fn(u64, Press) + Copy + Send + 'static>(
-    message: WaitingMessage,
-    area: Rectangle,
-    angle: f64,
-    link: &WaitingLink,
+    first: (WaitingMessage, Rectangle),
+    stack: Memo<Stack>,
     on_press: F,
 ) -> impl IntoView + use<F> {
-    let WaitingMessage { id, style, words, is_latest, .. } = message;
+    let id = first.0.id;
+    let placed = Memo::new(move |_| {
+        let stack = stack.read();
+        stack.pills.iter().find(|(message, _)| message.id == id).unwrap_or(&first).clone()
+    });
+    let message = move || placed.get().0;
+    let label =
+        move || tr!("{message}, {link}: deliver", message = message().words, link = stack.read().link.name);
+    let shapes = move || {
+        let (message, area) = placed.get();
+        view! {
+            {leptos::svg::title().child(message.style.label)}
+            {framed_words(message.words, area, Some(stack.read().angle))}
+        }
+    };
     let deliver = move |press: Press| on_press(id, press);
     view! {
         <g
             role="button"
             tabindex="0"
-            aria-label=tr!("{message}, {link}: deliver", message = words, link = link.name)
+            aria-label=label
             data-message=id
-            data-kind=style.kind
-            data-from=style.from
-            data-to=style.to
+            data-kind=move || message().style.kind
+            data-from=move || message().style.from
+            data-to=move || message().style.to
             data-motion="held"
-            data-hue=style.hue
-            data-latest=is_latest.then_some("")
+            data-hue=move || message().style.hue
+            data-latest=move || message().is_latest.then_some("")
             use:pressable=deliver
         >
-            {leptos::svg::title().child(style.label)}
-            {framed_words(words.clone(), area, Some(angle))}
+            {shapes}
+        </g>
+    }
+}
+
+/// The button that opens the menu of a link. It stands for the messages that have no pill.
+fn menu_button(stack: Memo<Stack>, open: OpenMenu) -> impl IntoView {
+    let is_open = move || open.read().as_ref().is_some_and(|(name, _)| *name == stack.read().link.name);
+    let toggle = move |_: Press| {
+        let Stack { link, menu: (_, area), .. } = stack.get_untracked();
+        open.set((!untrack(is_open)).then_some((link.name, area.centre)));
+    };
+    let label = move || {
+        let Stack { link, menu: (words, _), .. } = stack.get();
+        tr!("{message}, {link}: all that waits", message = words, link = link.name)
+    };
+    let all_have_pills = move || stack.with(|stack| stack.pills.len() == stack.link.messages.len());
+    // Without pills, the button looks like the last message.
+    let latest = move || {
+        let Stack { mut link, pills, .. } = stack.get();
+        if pills.is_empty() { link.messages.pop() } else { None }
+    };
+    let shapes = move || {
+        let Stack { mut link, form, pills, menu: (words, area), angle, .. } = stack.get();
+        // Scripts find every message, also one for which this button stands.
+        link.messages.truncate(link.messages.len() - pills.len());
+        let stacked = link.messages.into_iter().map(|message| stacked_message(message, area));
+        view! {
+            {framed_words(words, area, (form == Form::Word).then_some(angle))}
+            {stacked.collect_view()}
+        }
+    };
+    view! {
+        <g
+            role="button"
+            tabindex="0"
+            aria-label=label
+            class:waiting-dots=all_have_pills
+            aria-expanded=move || is_open().to_string()
+            data-hue=move || latest().and_then(|message| message.style.hue)
+            data-latest=move || latest().filter(|message| message.is_latest).map(|_| "")
+            use:pressable=toggle
+        >
+            {shapes}
         </g>
     }
 }
