@@ -14,6 +14,13 @@ pub(super) struct Segment<'t> {
     pub(super) is_prose: bool,
 }
 
+impl Segment<'_> {
+    /// Recognises `S4 has 1 2?`, but not `S1: 1 2, who wins?`
+    pub(super) fn is_question(&self) -> bool {
+        self.is_prose && self.written.last().is_some_and(|last| last.kind == Kind::Stop('?'))
+    }
+}
+
 pub(super) fn segments(line: &[Token]) -> Vec<Segment<'_>> {
     let mut segments = Vec::new();
     for mut written in line.split_inclusive(|token| matches!(token.kind, Kind::Stop(_))) {

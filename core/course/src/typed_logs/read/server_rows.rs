@@ -57,7 +57,11 @@ impl<'t> ServerRow<'t> {
         let first = &tokens[0];
         // `S1 S2 S3` may be the head of a table that has a log in each column.
         let has_subject = self.names.len() == 1 || self.heading.is_some();
-        if !has_subject || self.error.is_some() || first.kind.is_any(words::FOLLOWER) {
+        if !has_subject || self.error.is_some() {
+            return false;
+        }
+        // `Follower: 1` below `S1:` begins a new row.
+        if first.kind.is_any(words::FOLLOWER) {
             return false;
         }
         // `1 1 2` below `S1:`
@@ -105,9 +109,9 @@ impl<'t> Finder<'t, '_> {
         for (at, segment) in line.iter().enumerate() {
             let tokens = &segment.tokens[..];
             let rest = match first_name(tokens) {
-                Some(name) => self.read_named(segment, name),
+                Some(name) if !segment.is_question() => self.read_named(segment, name),
                 None if !segment.is_prose && self.read_nameless(tokens)? => &[],
-                None => tokens,
+                _ => tokens,
             };
             if rest.is_empty() {
                 continue;
@@ -289,12 +293,17 @@ fn title(opening: &[Token]) -> Option<Facts<'_>> {
     let facts = Facts::read(opening).ok().filter(|facts| !facts.has_log() && facts.skipped.is_empty())?;
     let Some(first) = opening.first().filter(|first| first.kind.is_word()) else { return Some(facts) };
     let is_label = facts.has_state() && opening.iter().any(|token| token.kind.is_label());
+    // `The leader S1: 1`
     let is_title = begins_fact(&first.kind) || first.kind.is_any(&["the", "new"]);
     (is_title && !is_label).then_some(facts)
 }
 
 /// Recognises what a program prints before a row: `[INFO] S1: 1 2`, or anything before `S1 log=[1 2]`.
 fn is_prefix_of_output(opening: &[Token], rest: &[Token]) -> bool {
+    // `Suppose S4 has log: 1 2`
+    if has_verb(opening) || has_verb(rest) {
+        return false;
+    }
     let is_in_brackets = opening.first().is_some_and(|first| first.kind == Kind::Open);
     has_log_field(rest) || (is_in_brackets && !opening.iter().any(|word| word.kind.is_any(words::NUMBERED)))
 }
@@ -309,6 +318,10 @@ fn is_noun_of_row(opening: &[Token], rest: &[Token]) -> bool {
     is_noun && rest.get(1).is_some_and(|colon| colon.kind == Kind::Label(':'))
 }
 
+fn has_verb(tokens: &[Token]) -> bool {
+    tokens.iter().any(|token| token.kind.is_in(&[words::IS, words::HAS]))
+}
+
 fn has_log_field(tokens: &[Token]) -> bool {
     tokens.windows(2).any(|pair| pair[0].kind.is_any(words::LOG) && pair[1].kind.is_label())
 }
@@ -316,7 +329,7 @@ fn has_log_field(tokens: &[Token]) -> bool {
 /// Returns whether tokens without a name are not part of any row. `logs` is what follows their heading.
 fn is_sentence(tokens: &[Token], logs: &[Token]) -> bool {
     // `Term 2 is over`, `3 servers fail`
-    if tokens.iter().any(|token| token.kind.is_in(&[words::IS, words::HAS])) || begins_with_count(logs) {
+    if has_verb(tokens) || begins_with_count(logs) {
         return true;
     }
     // `commit=2 log=[1 1]`
@@ -325,7 +338,7 @@ fn is_sentence(tokens: &[Token], logs: &[Token]) -> bool {
     }
     match logs {
         [] => false,
-        // `5.4 Safety`
+        // `5.4 Safety`, but `1 x` may be a mistyped log.
         [number, word, ..] if number.kind.begins_log() && word.kind.is_unknown_word() => {
             word.text().len() > 2
         }
@@ -344,6 +357,7 @@ fn begins_fact(kind: &Kind) -> bool {
     kind.is_in(&[LOG, TERM, STATE, LEADER, FOLLOWER, SERVER, DOWN, UP, &["candidate", "current"]])
 }
 
+/// Recognises `[1] [1 2]`.
 fn has_lists(tokens: &[Token]) -> bool {
     !tokens[0].kind.is_unknown_word()
         && tokens.iter().any(|token| matches!(token.kind, Kind::Open | Kind::Pair { .. }))

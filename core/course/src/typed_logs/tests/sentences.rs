@@ -26,6 +26,9 @@ const SENTENCES: &[&str] = &[
     "Entries 2, 3, 4 were lost.",
     "Empty logs vote for anybody.",
     "Term 2 is empty",
+    "Suppose S4 has log: 1 2",
+    "3 seconds later S4 has log: 1 2",
+    "[Hint] suppose S4 has 1 2",
     // Sizes
     "Most clusters have seven servers.",
     "What is safe in this cluster of 7 servers?",
@@ -67,6 +70,9 @@ const SENTENCES: &[&str] = &[
     "Is entry 2, 3 or 4 committed?",
     "Which of the entries 2, 3, 4 are safe?",
     "None of them",
+    "Can S4 have log: 1 2?",
+    "S4 has 1 2?",
+    "S4 down?",
 ];
 
 #[test]
@@ -117,7 +123,15 @@ fn a_sentence_is_not_a_log_among_logs_without_names() {
 
 #[test]
 fn words_around_a_name_and_a_full_stop_leave_a_row_a_row() {
-    for row in ["Machine S3: 2", "INFO S3: [2]", "Log for S3: 2", "S3 has the log:\n2", "Follower: 2."] {
+    for row in [
+        "Machine S3: 2",
+        "INFO S3: [2]",
+        "[INFO] S3: 2",
+        "INFO S3 log=[2]",
+        "Log for S3: 2",
+        "S3 has the log:\n2",
+        "Follower: 2.",
+    ] {
         assert_eq!(read(&format!("S1: 2 4\nS2: 2 4\n{row}")), read(LOGS), "{row}");
     }
     assert_eq!(read("S1: 2; term 3; down.").to_link(), "2,term3,down");
