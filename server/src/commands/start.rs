@@ -169,7 +169,7 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
         OutputFormat::Json => started_as_json(&cluster, &started),
         OutputFormat::Text => started_as_text(&cluster, &started, &args.dir, Style::of_stdout()),
     })?;
-    let has_new_flags = has_new_token || may_be_new(&args.flags, &started);
+    let has_new_flags = has_new_token || may_have_new_flags(&args.flags, &started);
     let some_ran_already = cluster.nodes().iter().any(|node| !started.started.contains(&node.id));
     if has_new_flags && some_ran_already {
         let stop = format!("mini-raft stop{}", dir_argument(&args.dir));
@@ -204,8 +204,8 @@ fn has_token_flag(flags: &[String]) -> bool {
     flags.iter().any(|flag| flag.starts_with(TOKEN_FLAG))
 }
 
-/// Whether these flags may be new to a node that runs. A node's status tells that only for `--enable-chaos`.
-fn may_be_new(flags: &[String], started: &Started) -> bool {
+/// Whether these flags may be new to a node that runs. Only `--enable-chaos` can be checked in a node's status.
+fn may_have_new_flags(flags: &[String], started: &Started) -> bool {
     if flags == ["--enable-chaos"] {
         return started.view.answers().any(|status| !status.chaos);
     }

@@ -3,7 +3,7 @@
 use mini_raft_protocol::NodeId;
 
 /// Why a command is impossible. Its words are part of traces, so they must not change.
-#[doc(hidden)] // For the page only; not promised.
+#[doc(hidden)] // For the page only; not part of the stable API.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CommandError {
     #[error("this run replays a recording, so nothing can be changed in it")]
@@ -22,6 +22,7 @@ pub enum CommandError {
     RestartWhileUp(NodeId),
     #[error("{0} is not down: only a crashed node loses its disk")]
     WipeWhileUp(NodeId),
+    /// The node is down or paused.
     #[error("{0} is not running")]
     NotRunning(NodeId),
     #[error("{0} is not paused")]

@@ -40,8 +40,9 @@ impl Branching {
         }
     }
 
-    /// Returns the news after the user's commands: that they have begun a branch in a paused run, and that the `later`
-    /// steps of the journal will follow, unless the user knows that already.
+    /// Returns a notice if the user's commands have begun a branch in a paused run. Until [`Self::mark_warned_of`] is
+    /// called for this branch, it also says that the `later` steps of the journal will follow, and offers to leave them
+    /// out.
     pub(super) fn notice_after_commands(
         &self,
         began_branch: bool,
@@ -50,7 +51,7 @@ impl Branching {
     ) -> Option<NoticeView> {
         let run = &player.run;
         let tells_of_branch = began_branch && !player.is_playing();
-        let title = if tells_of_branch { strings::BEGUN } else { strings::GOES_ON }.get();
+        let title = if tells_of_branch { strings::BEGUN.get() } else { strings::GOES_ON.get() };
         let later = &run.timeline().journal()[later];
         let is_warned = self.warned_of_later_steps == Some(run.branches().current().id);
         if !is_warned && let Some(first) = later.first() {

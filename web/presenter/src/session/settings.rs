@@ -143,7 +143,7 @@ mod tests {
     use super::*;
     use crate::msg::{Msg, PlaybackMsg};
     use crate::session::tests::{play_until, session};
-    use crate::text::settings::{ELECTION_TIMEOUT_MAX, ELECTION_TIMEOUT_MIN};
+    use crate::text::settings::{ELECTION_TIMEOUT_MAX_POSITION, ELECTION_TIMEOUT_MIN_POSITION};
 
     fn scenario() -> Scenario {
         let text = r#"{"version":1,"name":"mine","nodes":5,"until_ms":9,
@@ -166,8 +166,8 @@ mod tests {
         let parts = session.course.parts().expect("a lesson is open");
         assert!(parts.has(Part::TimerSettings) && !parts.has(Part::Laboratory));
         let mut typed = session.settings.typed.clone();
-        typed.values[ELECTION_TIMEOUT_MIN].push('0');
-        typed.values[ELECTION_TIMEOUT_MAX].push('0');
+        typed.values[ELECTION_TIMEOUT_MIN_POSITION].push('0');
+        typed.values[ELECTION_TIMEOUT_MAX_POSITION].push('0');
         session.update(Msg::ApplySettings(typed));
         session.update(PlaybackMsg::Play);
         play_until(&mut session, "it is solved", |session| session.progress().solved == [1]);

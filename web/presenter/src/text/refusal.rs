@@ -36,7 +36,7 @@ pub(super) fn of_transfer(why: TransferFailure) -> String {
     }
 }
 
-/// Says why the simulator cannot do a command. Where a trace has "not running", the page says what its stage shows.
+/// Says why the simulator cannot do a command. Where a trace has "not running", the page says "down or paused".
 pub fn of_command(error: CommandError) -> String {
     match error {
         CommandError::AlreadyDown(server) => tr!("{server} is down already"),

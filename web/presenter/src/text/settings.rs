@@ -22,10 +22,10 @@ const fn switch(path: &'static str, name: &'static str, description: &'static st
 pub const COMMON_SETTINGS: usize = 6;
 
 /// The position in [`SETTINGS`] of the shortest election timeout.
-pub const ELECTION_TIMEOUT_MIN: usize = 1;
+pub const ELECTION_TIMEOUT_MIN_POSITION: usize = 1;
 
 /// The position in [`SETTINGS`] of the longest election timeout.
-pub const ELECTION_TIMEOUT_MAX: usize = 2;
+pub const ELECTION_TIMEOUT_MAX_POSITION: usize = 2;
 
 /// All settings, in the order of the form.
 pub const SETTINGS: [Setting; 11] = [

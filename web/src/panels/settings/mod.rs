@@ -10,7 +10,7 @@ use mini_raft_presenter::session::SettingsView;
 use mini_raft_presenter::text::plural;
 use mini_raft_presenter::text::rules::{self, RuleText};
 use mini_raft_presenter::text::settings::{
-    COMMON_SETTINGS, ELECTION_TIMEOUT_MAX, ELECTION_TIMEOUT_MIN, SETTINGS,
+    COMMON_SETTINGS, ELECTION_TIMEOUT_MAX_POSITION, ELECTION_TIMEOUT_MIN_POSITION, SETTINGS,
 };
 use mini_raft_presenter::{t, tr};
 use web_sys::SubmitEvent;
@@ -55,8 +55,8 @@ pub fn TimerSettings() -> impl IntoView {
         let field_error = Signal::derive(move || translated_timeout_error(error_of_field(view, position)));
         view! { <Field name limits="ms" position typed field_error/> }
     };
-    let shortest = field(ELECTION_TIMEOUT_MIN, t!("Election timeout, from"));
-    let longest = field(ELECTION_TIMEOUT_MAX, t!("upper end of a range" => "… to"));
+    let shortest = field(ELECTION_TIMEOUT_MIN_POSITION, t!("Election timeout, from"));
+    let longest = field(ELECTION_TIMEOUT_MAX_POSITION, t!("upper end of a range" => "… to"));
     let title = t!("The length of the timers");
     let submit = t!("Use this timeout");
     view! {
