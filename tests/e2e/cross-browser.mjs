@@ -212,7 +212,8 @@ function userActions(engine) {
       const found = await run(probe, ...args);
       if (found) return found;
     }
-    throw new Error(`waited ${TIMEOUT_MS / 1000} s in vain: ${what}`);
+    const shown = await run(() => `${location.href} shows: ${document.body?.innerText.slice(0, 500)}`);
+    throw new Error(`waited ${TIMEOUT_MS / 1000} s in vain: ${what}. ${shown}`);
   };
   const box = (selector) =>
     until(`${selector} is seen`, (selector) => {
