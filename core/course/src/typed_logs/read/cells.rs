@@ -64,7 +64,8 @@ impl Delimiter {
     /// below `    1  2  term`, the 2 is the term.
     pub(super) fn cells_below(self, header: &Row, line: &[Token]) -> Row {
         let Delimiter::Spaces(_) = self else { return self.cells(line) };
-        // Split at wide gaps if that gives a cell for each head. A line without wide gaps is split at every space.
+        // Split at wide gaps if that gives a cell for each head: `S1  1 1 3  4` below `Server  Log  Term`.
+        // A line without wide gaps is split at every space.
         let wide = Delimiter::Spaces(Gap::Wide).cells(line);
         let narrow = Delimiter::Spaces(Gap::Space).cells(line);
         if wide.len() == header.len() {
@@ -161,9 +162,11 @@ impl Column {
             Column::States
         } else {
             match title {
+                // `Leader?`
                 [flag] if flag.is_in(&[words::LEADER, &["follower"], words::DOWN, words::UP]) => {
                     Column::Flags
                 }
+                // `Node ID`
                 [noun, ..] if noun.is_in(&[words::SERVER, words::SERVERS, words::ID, &["replica"]]) => {
                     Column::Names
                 }

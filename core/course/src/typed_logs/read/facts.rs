@@ -113,7 +113,8 @@ impl<'t> Facts<'t> {
 
     /// Checks that a phrase with an `unknown` token can be skipped without the risk of misreading the log.
     ///
-    /// That holds for a field such as `commit: 2`, for words before an explicit `log`, and for a remark after the log.
+    /// That holds for a field such as `commit: 2`, for words before an explicit `log` (`S1 stale log=[1]`),
+    /// and for a remark after the log (`S1: 1 2 stale`).
     fn check_skippable(
         &self,
         before: &[Token],
@@ -157,7 +158,8 @@ impl<'t> Facts<'t> {
         has_one_entry && follows_number && (counts_entries || !has_label)
     }
 
-    /// Adds what a phrase says. It overrides earlier phrases, except that a second current term is an error.
+    /// Adds what a phrase says. It overrides earlier phrases, except that a second current term is an error:
+    /// `(term 2, term 3)`.
     fn add(&mut self, phrase: Phrase<'t>) -> Result<(), ReadError> {
         // In `(leader, crashed, now up)`, the server has come back as a follower.
         if self.is_down == Some(true) && phrase.is_down == Some(false) {
@@ -194,6 +196,7 @@ fn check_term_is_apart(phrase: &[Token], after: &[Token]) -> Result<(), ReadErro
         last.kind.is_number() && after.first().is_some_and(|next| next.kind.term().is_some());
     // Figure 7 writes `leader for term 8` right before the log.
     let has_for = phrase.iter().any(|word| word.kind.is_any(&["for"]));
+    // `S1 (term 3) 1`
     let is_set_apart = phrase[0].gap == Gap::Break && !continues_with_number(after);
     if touches_entries && !has_for && !is_set_apart {
         return Err(last.error(ENTRY_OR_TERM));
@@ -223,10 +226,10 @@ fn phrase_length(tokens: &[Token]) -> usize {
     for (at, token) in tokens.iter().enumerate().skip(1) {
         let before = &tokens[..at];
         let last = &before[at - 1];
-        // `same as` still needs its name, even after a separator.
+        // `same as` still needs its name, even after a separator such as the parenthesis in `same as (a)`.
         let follows_comma = token.gap == Gap::Break && !last.kind.is_any(&["as", "like"]);
         let is_key = token.kind.is_word() && tokens.get(at + 1).is_some_and(|next| next.kind.is_label());
-        // `leader term=3` has two phrases, but `new leader: 1 2` has one.
+        // `leader term=3` has two phrases, but `S1 new leader: 1 2` has one before its log.
         let begins_field = is_key && Phrase::read(before, false).is_ok();
         if follows_comma || token.kind.is_any(&["and", "but"]) || begins_field {
             return at;

@@ -78,10 +78,12 @@ fn numbered_followers(lines: &[Vec<Token>]) -> Result<Vec<usize>, ReadError> {
 
     let have_own_numbers = has_numbered_follower || (rows.len() > 1 && are_distinct(&rows));
     let are_only_states = !rows.iter().any(|row| row.rest.iter().any(|next| next.kind.is_number()));
+    // `Follower 1  1 2` above `Follower 2  1`, or `Follower 2 down` beside `Follower 1: 1 1`.
     let are_names = are_aligned(&rows, lines)
         || (have_own_numbers && are_set_apart(&rows))
         || (has_numbered_follower && are_only_states);
     if !are_names {
+        // Refuse `Replica 1 1 1` above `Replica 2 1 1`, and a lone `Follower 1  1 2`.
         let is_doubtful = if have_own_numbers {
             has_numbered_follower || rows.iter().all(Row::has_entries) || rows.iter().any(Row::decreases)
         } else {
@@ -120,6 +122,7 @@ fn numbered_rows(lines: &[Vec<Token>], notes: &mut Notes) -> Result<Vec<usize>, 
     if rows.len() > 2 && !are_distinct(&rows) && is_row_of_indexes(&rows[0]) {
         rows.remove(0);
     }
+    // Refuse `1  1 2`, `2  1` and `2  1`, which look named but repeat a number.
     if !are_distinct(&rows) && are_partly_set_apart(&rows) {
         return Err(rows[0].number.error(NAME_OR_ENTRY));
     }
@@ -134,6 +137,7 @@ fn numbered_rows(lines: &[Vec<Token>], notes: &mut Notes) -> Result<Vec<usize>, 
             rows.iter().any(Row::decreases) || (rows.len() > 2 && rows.iter().all(Row::has_entries));
         !is_set_apart && fits_names && lines.len() > 2
     } else {
+        // Refuse `1  1 2` above `3  1`.
         is_set_apart
     };
     if is_doubtful {
@@ -156,7 +160,7 @@ fn rows_after<'t>(lines: &'t [Vec<Token>], lists: &[&[&str]]) -> Vec<Row<'t>> {
     rows
 }
 
-/// `None` unless the tokens begin with a number that begins neither a sentence nor an item such as `1.`
+/// `None` unless the tokens begin with a number that begins neither a sentence (`2 is down`) nor an item (`1.`).
 fn row(line: usize, tokens: &[Token]) -> Option<Row<'_>> {
     let (number, rest) = tokens.split_first()?;
     number.kind.value().filter(|value| *value <= NUMBER_MAX)?;

@@ -22,6 +22,7 @@ pub(super) fn take_indexes(lines: &mut Vec<Vec<Token>>, notes: &mut Notes) -> Ve
             lines[at].clear();
             is_at_top = false;
         } else {
+            // Below `1 1`, the line `1 2 3` is a log too.
             let is_bare_log = count_entries(line) > 0 && title(line).next().is_none();
             if is_bare_log || has_name(&line[..1]) {
                 is_at_top = false;
@@ -154,7 +155,7 @@ fn is_server(token: &Token) -> bool {
     }
 }
 
-/// Returns whether a token is a name with which a list of servers usually begins.
+/// Returns whether a token is a name with which a list of servers usually begins: `S1`, `node-0`, `(a)`.
 fn is_first_server(token: &Token) -> bool {
     let (Kind::Name(name) | Kind::Item(name)) = &token.kind else { return false };
     ["0", "1", "(a)", "leader"].iter().any(|end| name.to_lowercase().ends_with(end))

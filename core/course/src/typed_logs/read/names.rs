@@ -13,7 +13,7 @@ const RANGE_LENGTH: usize = 3;
 /// For example, `server 1` becomes one name, and `S1-S3` three. Later steps then cannot take their numbers for entries.
 pub(super) fn with_names(plain: &[Token]) -> Vec<Token> {
     let kinds: Vec<&Kind> = plain.iter().map(|token| &token.kind).collect();
-    // `n = 5` counts the servers, and is not the log of one.
+    // `n = 5` is not the log of a server `n`. The line is not used.
     if matches!(kinds[..], [key, Kind::Label('='), Kind::Number(_)] if key.is_any(&["n"])) {
         return plain.to_vec();
     }
@@ -81,11 +81,12 @@ pub(in crate::typed_logs) fn name_of(word: &str) -> Option<String> {
     let kind = Kind::Word(word.to_owned());
     let is_one_word =
         word.starts_with(char::is_alphabetic) && matches!(&split(word, 1)[..], [only] if only.kind == kind);
+    // `term: 2 2` and `commit: 2 2` do not name a server.
     let is_reserved = kind.is_in(&[FOLLOWER, GROUP, INDEX, LOG, NUMBERED, SERVERS, TERM]);
     if !is_one_word || is_reserved || word.chars().count() > WORD_MAX {
         return None;
     }
-    // In a sentence, a single letter would read as a word.
+    // In a sentence, a single letter would read as a word, so `a` becomes `(a)`.
     Some(if word.len() == 1 { format!("({word})") } else { word.to_owned() })
 }
 
@@ -270,7 +271,7 @@ fn name_at_start(rest: &[&Kind], tokens: &[Token], has_numbered_name: bool) -> O
         // `alice [1 1 2]`, `alice [1, 2]`
         [Kind::Open, next, ..] if !words::is_known(kind) => next.is_number(),
         [Kind::Pair { list_sign: Some(_), .. }] => true,
-        // One number is too little: `Chapter 7` is not a log.
+        // One number is too little: `Homework 3` is not a log.
         _ => after.len() > 1 && after.iter().all(|kind| kind.is_number()),
     };
     if !is_name {

@@ -21,6 +21,7 @@ pub(super) fn is_further_server(name: &str, listed: &[&str]) -> bool {
         return true;
     }
     let Some((stem, number)) = stem_and_number(name) else {
+        // `Node d is down` adds a server beside `(a)`, but not beside `S1`.
         return listed.iter().any(|other| is_letter(other) == is_letter(name));
     };
     let numbered: Vec<(&str, u64)> = listed.iter().filter_map(|other| stem_and_number(other)).collect();

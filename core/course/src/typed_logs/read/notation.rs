@@ -110,6 +110,7 @@ impl Notation {
                 (Kind::Open, _) if tokens[at + 1].kind == Kind::Close => log.push(0),
                 (Kind::Blank, _) => log.push(0),
                 (Kind::Open | Kind::Close, _) => {}
+                // The dashes in `1 - 1 - 2`
                 _ => {
                     return Err(
                         token.error("this sign is not a term. Leave it out, or write _ for a missing entry")
@@ -198,7 +199,7 @@ fn check_runs_of_digits(log: &[&Token]) -> Result<(), ReadError> {
     let numbers: Vec<String> =
         entries(log).filter_map(|entry| entry.kind.value()).map(|value| value.to_string()).collect();
     let Some(run) = entries(log).find(|entry| is_run_of_digits(entry)) else { return Ok(()) };
-    // A number with a 0 is never split, so it has an error of its own.
+    // A number with a 0 is never split, so it has an error of its own: the term in `S1: 1 100` is too high.
     if numbers.len() < 2 || run.text().contains('0') {
         return Ok(());
     }

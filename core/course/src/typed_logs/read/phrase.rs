@@ -65,7 +65,7 @@ impl<'t> Parser<'_, 't> {
     /// Reads a role, or whether the server is up: `is down`, `is not the leader`, `alive: no`.
     fn state(mut self) -> Option<Self> {
         self.take_word(&[words::STATE]);
-        // `has crashed` is a state, but `has the leader` does not give a role.
+        // `S1: 1 2 (has crashed)` gives a state, but `(has the leader)` does not give a role.
         let may_be_role = self.take_word(&[IS]) || !self.take_word(&[HAS]);
         let is_negated = self.take_word(&[&["not"]]);
         self.take_word(&[&["the", "a"]]);
@@ -112,10 +112,11 @@ impl<'t> Parser<'_, 't> {
 
     /// Reads words about the log: `has an empty log`, `has no entries`, `same log as S1`, or only `has the log`.
     fn log(mut self) -> Option<Self> {
+        // After a state, `log` or `with` must come next: `S1 leader with log 1 2`.
         if self.phrase.has_state() && !self.take_word(&[words::LOG, &["with"]]) {
             return None;
         }
-        // These words only lead up to the log. A final `a` is not an article.
+        // These words only lead up to the log: `S1 has a log of 1 2`. A final `a` is not an article.
         while self.take_word(&[IS, HAS, words::LOG, &["the", "an", "of", "with"]])
             || (self.rest.len() > 1 && self.take_word(&[&["a"]]))
         {}

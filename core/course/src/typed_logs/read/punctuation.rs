@@ -80,7 +80,7 @@ fn interpret_signs(tokens: &[Token], notes: &mut Notes) -> Vec<Token> {
     let mut at = 0;
     while let Some(token) = tokens.get(at) {
         let kind = match within_parentheses(&tokens[at..]) {
-            // The mark of an item: `(a)`.
+            // The mark of an item: `(a)`. In `S1 (a)`, the letter is a remark.
             Some([Token { kind: Kind::Word(letter), .. }])
                 if letter.len() == 1 && !matches!(&found[..], [name] if numbered(&name.kind).is_some()) =>
             {
@@ -198,7 +198,7 @@ fn begins_comment(before: &[Token], sign: &Token, after: &[Token]) -> bool {
         // `1 2 # stale`, but not `x←y`.
         follows_log || follows_space
     } else {
-        // `1 2 # 3 behind`, but not `Node #1 is down`.
+        // `1 2 # 3 behind`, but not `Node #1 (down): 1 2`.
         follows_log && follows_space && after.iter().any(|token| token.kind.is_word())
     }
 }
@@ -245,8 +245,9 @@ fn meaning_of_sign(before: &[Token], rest: &[Token]) -> Option<Kind> {
         {
             return None;
         }
-        // The bullet of a list.
+        // The bullet of a list: `- 1 1`.
         '-' if last.is_none() => Kind::Dash,
+        // `S2: -`
         '.' | '-' if stands_alone => Kind::Dash,
         // The dots in `5.4.1` do not end a sentence.
         '.' if touches_last && touches_next && next.is_some_and(|next| next.kind.is_number()) => {

@@ -36,7 +36,7 @@ fn is_row_of_log(sign: char, first: &[Token], rest: &[Vec<Token>]) -> bool {
     let Some(second) = rest.first() else { return false };
     let has_data = is_blank(second) || count_numbers(second) > 0 || second[0].is_any_sign_of("{");
     // A line without numbers is a title, as `Logs,,` is, except for a name with blank cells between bars: `bob | |`.
-    // After a name such as `S1`, only a lone comma makes it one.
+    // After a name such as `S1`, only a lone comma makes it one: `S1,`.
     let is_title = if Column::of(first) == Some(Column::Server) {
         sign == ',' && matches!(rest, [only] if only.is_empty())
     } else {

@@ -6,7 +6,7 @@ use super::words;
 /// The distance in Unicode from an ASCII character to its full-width form.
 const FULL_WIDTH_OFFSET: u32 = 0xfee0;
 
-/// Returns the numbers, words and signs of a line. The rule of a table has none.
+/// Returns the numbers, words and signs of a line. The rule of a table, such as `+---+---+`, has none.
 pub(super) fn split(text: &str, line: usize) -> Vec<Token> {
     let characters: Vec<char> = text.chars().map(usual_form).collect();
     let is_rule = characters.iter().all(|character| "-=+|: \t".contains(*character))
@@ -59,6 +59,7 @@ fn usual_form(character: char) -> char {
 fn first_token(text: &[char]) -> (Option<Kind>, usize) {
     match text {
         [' ' | '`' | '$' | '\u{feff}' | '\u{fe0f}' | '\u{200b}'..='\u{200f}', ..] => (None, 1),
+        // `**S1**`, `S1's log`
         ['*', '*', ..] | ['\'', 's', ' ', ..] => (None, 2),
         [first, ..] if first.is_alphanumeric() => {
             let length = word_length(text);
@@ -72,6 +73,8 @@ fn first_token(text: &[char]) -> (Option<Kind>, usize) {
 }
 
 /// Returns the sign with which a text begins, and its length. `-->` is the sign `→` of length 3.
+///
+/// Likewise, `<-` is `←`, `...` is `…`, `//` is `#`, and `:=` is `=`.
 fn first_sign(text: &[char]) -> (char, usize) {
     match text {
         ['-' | '=', ..] if text.get(run_length(text, "-=")) == Some(&'>') => {

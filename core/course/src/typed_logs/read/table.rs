@@ -43,6 +43,7 @@ impl Table {
             table.columns[0] == Column::Indexes && matches!(first_cell, Some(Column::Entries(_)));
         let has_servers_across = heads.contains(&Column::Server) || (has_indexes_down && may_be_names);
         let is_table = if has_servers_across {
+            // `Compare S1 and S2` is not a header.
             let is_sentence = heads.contains(&Column::Other) && !has_indexes_down && !is_grid(delimiter);
             !is_sentence && table.first_index().is_none() && !is_above_server
         } else {
@@ -65,7 +66,7 @@ impl Table {
         let Some([first, others @ ..]) = self.columns.get(start..) else { return false };
         let has_facts = self.has(Column::Terms) || self.has(Column::LastEntries);
         let has_logs = self.has_logs();
-        // The first row may begin further right only if the columns before it are a margin, without heads.
+        // The first row may begin further right only after a margin, which has no heads: `,S1,1` below `,,1`.
         if self.columns[..start].iter().any(|column| *column != Column::Untitled) {
             return false;
         }
@@ -75,6 +76,7 @@ impl Table {
             (Delimiter::Spaces(Gap::Space), _) if !self.unknown_heads_are_field_names() => false,
             // Below a header such as `Node  1  2  3`, the lines can be read without their alignment.
             (Delimiter::Spaces(_), _) if !has_facts && !has_unknown => false,
+            // `Server,Log`
             (_, Column::Names | Column::Indexes | Column::Untitled) => has_logs || has_facts || has_unknown,
             // `Term | 1 | 2` is a log, but `Term | Index` is a header.
             (_, Column::Terms) => self.has(Column::Indexes) || self.has(Column::Names),
@@ -88,7 +90,9 @@ impl Table {
             {
                 false
             }
+            // `Knoten,Log,Term`
             (_, Column::Other | Column::States) => has_logs || has_facts || has_unknown,
+            // `Log | Server`
             _ => self.has(Column::Names) && has_logs,
         }
     }
@@ -198,7 +202,7 @@ impl Table {
         self.position(Column::Names).or(first_filled).unwrap_or(0)
     }
 
-    /// A row that is named `Command` has the commands of the entries in the row above it.
+    /// A row such as `Command,x=1,y=2` has the commands of the entries in the row above it, such as `S1,1,1`.
     fn note_rows_of_commands(&self, names: usize, notes: &mut Notes) {
         for (above, row) in self.rows.iter().zip(&self.rows[1..]) {
             if !is_command(cell_at(row, names)) {
@@ -261,6 +265,7 @@ impl Table {
                 Column::Terms | Column::Flags => {
                     state.extend(remark(&as_field(&self.header[head], cell), notes))
                 }
+                // The 2 in `S1,1,2` below `Server,1`
                 Column::Untitled if cell[0].kind.is_number() && at > names => {
                     return Err(cell[0].error("this column has no head. Write its index above it"));
                 }
@@ -324,6 +329,7 @@ fn split_header(delimiter: Delimiter, lines: &[Vec<Token>]) -> Option<Row> {
         return None;
     }
     if let Delimiter::Spaces(_) = delimiter {
+        // `S1: 1 2` is data, but `index: 1 2 term` may be a header.
         let signs_of_data = if line[0].kind.is_any(words::INDEX) { "|" } else { "|:=" };
         if line.iter().any(|token| token.is_any_sign_of(signs_of_data)) {
             return None;
@@ -341,6 +347,7 @@ fn split_header(delimiter: Delimiter, lines: &[Vec<Token>]) -> Option<Row> {
 fn split_row(delimiter: Delimiter, header: &Row, line: &[Token]) -> Option<Row> {
     let row = delimiter.cells_below(header, line);
     let first = row.iter().find(|cell| !cell.is_empty())?;
+    // Between bars or tabs, any two cells are a row: `1 2 | S1`.
     if is_grid(delimiter) && row.len() > 1 {
         return Some(row);
     }
@@ -352,6 +359,7 @@ fn split_row(delimiter: Delimiter, header: &Row, line: &[Token]) -> Option<Row> 
     if begins_with_clause(line) {
         return None;
     }
+    // Below `Server Term Log`, a row may be `1 1 2`, `S1 1 2` or `ann 1 2`.
     let is_row = match Column::of(first)? {
         Column::Entries(_) => true,
         Column::Server => !is_prose && (row.len() > 1 || line.len() == 1),

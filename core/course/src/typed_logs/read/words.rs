@@ -11,18 +11,18 @@ pub(super) const SERVERS: Words = &["servers", "nodes", "peers", "replicas"];
 /// Words that several logs may have before them. They are not names.
 pub(super) const FOLLOWER: Words = &["follower", "replica", "跟随者"];
 pub(super) const LEADER: Words = &["leader", "isleader", "is_leader", "领导者"];
-/// Keys whose value is the name of a server.
+/// Keys whose value is the name of a server, as in `id: 1`.
 pub(super) const ID: Words = &["id", "name", "nodeid", "node_id", "serverid", "server_id"];
-/// Keys whose value is a word such as `leader` or `down`.
+/// Keys whose value is a word such as `leader` or `down`, as in `role: leader`.
 pub(super) const STATE: Words =
     &["state", "status", "role", "note", "notes", "comment", "remark", "角色", "状态"];
 pub(super) const YES: Words = &["yes", "true"];
 pub(super) const NO: Words = &["no", "false"];
-/// Words before a row of commands.
+/// Words before a row of commands, as in `cmd: x=1`.
 pub(super) const COMMAND: Words = &["command", "commands", "cmd", "value", "values", "命令"];
-/// What programs print before the fields of an entry.
+/// What programs print before the fields of an entry, as in `Entry{term: 1}`.
 pub(super) const ENTRY_TYPE: Words = &["entry", "logentry"];
-/// Signs that highlight an entry.
+/// Signs that highlight an entry, as in `2*`.
 pub(super) const MARKS: &str = "*†✓✔✗✘✅❌★";
 /// Words for an unknown number of servers. They are not names.
 pub(super) const GROUP: Words = &["followers", "others", "rest", "all", "everyone", "majority", "cluster"];
@@ -71,6 +71,7 @@ pub(super) const DOWN: Words = &[
     "宕机",
 ];
 pub(super) const UP: Words = &["up", "alive", "online", "running"];
+/// Words for a server that is up again, and so a follower, as in `(leader, restarted)`.
 pub(super) const RESTARTED: Words =
     &["back", "restarted", "restarts", "rebooted", "reboots", "recovered", "recovers"];
 pub(super) const IS: Words = &["is", "are"];
@@ -80,7 +81,7 @@ pub(super) const PREPOSITION: Words = &["with", "in", "of", "for", "at"];
 pub(super) const NEUTRAL: Words = &["and", "then", "now", "still", "current", "currently"];
 /// Words that say nothing by themselves, as in the head `Term of each entry`.
 pub(super) const FILLER: &[Words] = &[IS, HAS, PREPOSITION, NEUTRAL, &["the", "each", "same", "new"]];
-/// What an exam gives for an answer.
+/// What an exam gives for an answer, as in `[2 points]`.
 pub(super) const POINTS: Words = &["point", "points", "pt", "pts", "mark", "marks"];
 
 /// Returns whether a word can be part of a fact about a server.
