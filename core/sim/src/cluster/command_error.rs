@@ -3,7 +3,7 @@
 use mini_raft_protocol::NodeId;
 
 /// Why a command is impossible. Its words are part of traces, so they must not change.
-#[doc(hidden)] // For the page only; not part of the stable API.
+#[doc(hidden)] // For the page only; not promised.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CommandError {
     #[error("this run replays a recording, so nothing can be changed in it")]

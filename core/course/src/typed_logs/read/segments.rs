@@ -1,6 +1,6 @@
 //! Splits a line where a log ends, as in `1 1 / 1 2` and `S1: 1; S2: 1`, and turns the marks of lists into names.
 
-use super::tokens::{Kind, Token};
+use super::tokens::{Gap, Kind, Token};
 
 /// A part of a line, up to a sign such as `/`, `;` or a full stop.
 pub(super) struct Segment<'t> {
@@ -15,9 +15,11 @@ pub(super) struct Segment<'t> {
 }
 
 impl Segment<'_> {
-    /// Recognises `S4 has 1 2?`, but not `S1: 1 2, who wins?`
+    /// Recognises `S4 has 1 2?`, but not `S1 has 1 2, who wins?`
     pub(super) fn is_question(&self) -> bool {
-        self.is_prose && self.written.last().is_some_and(|last| last.kind == Kind::Stop('?'))
+        let has_question_mark = self.written.last().is_some_and(|last| last.kind == Kind::Stop('?'));
+        let has_one_clause = self.tokens[1..].iter().all(|token| token.gap != Gap::Break);
+        self.is_prose && has_question_mark && has_one_clause
     }
 }
 

@@ -298,10 +298,10 @@ fn title(opening: &[Token]) -> Option<Facts<'_>> {
     (is_title && !is_label).then_some(facts)
 }
 
-/// Recognises what a program prints before a row: `[INFO] S1: 1 2`, or anything before `S1 log=[1 2]`.
+/// Recognises what a program prints before a row: `[INFO] S1: 1 2`, or any words before `S1 log=[1 2]`.
 fn is_prefix_of_output(opening: &[Token], rest: &[Token]) -> bool {
     // `Suppose S4 has log: 1 2`
-    if has_verb(opening) || has_verb(rest) {
+    if rest.get(1).is_some_and(is_verb) {
         return false;
     }
     let is_in_brackets = opening.first().is_some_and(|first| first.kind == Kind::Open);
@@ -318,8 +318,8 @@ fn is_noun_of_row(opening: &[Token], rest: &[Token]) -> bool {
     is_noun && rest.get(1).is_some_and(|colon| colon.kind == Kind::Label(':'))
 }
 
-fn has_verb(tokens: &[Token]) -> bool {
-    tokens.iter().any(|token| token.kind.is_in(&[words::IS, words::HAS]))
+fn is_verb(token: &Token) -> bool {
+    token.kind.is_in(&[words::IS, words::HAS])
 }
 
 fn has_log_field(tokens: &[Token]) -> bool {
@@ -329,7 +329,7 @@ fn has_log_field(tokens: &[Token]) -> bool {
 /// Returns whether tokens without a name are not part of any row. `logs` is what follows their heading.
 fn is_sentence(tokens: &[Token], logs: &[Token]) -> bool {
     // `Term 2 is over`, `3 servers fail`
-    if has_verb(tokens) || begins_with_count(logs) {
+    if tokens.iter().any(is_verb) || begins_with_count(logs) {
         return true;
     }
     // `commit=2 log=[1 1]`

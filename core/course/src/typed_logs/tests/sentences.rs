@@ -126,7 +126,8 @@ fn words_around_a_name_and_a_full_stop_leave_a_row_a_row() {
     for row in [
         "Machine S3: 2",
         "INFO S3: [2]",
-        "[INFO] S3: 2",
+        "[INFO] S3: 2 (is up)",
+        "S3 has 2, can it win?",
         "INFO S3 log=[2]",
         "Log for S3: 2",
         "S3 has the log:\n2",
