@@ -37,7 +37,6 @@ pageTest("Keys lead from a leader back to the timeout that started its election,
   const { name } = await leader(page);
   await page.keyboard.press(name.at(-1));
   await eventually(page, "the leader is told of", () => /Why is node-\d the leader|not committed yet/.test(document.querySelector(".why b")?.textContent));
-  await page.keyboard.press("Escape");
   await inspector(page).getByRole("button", { name: "state", exact: true }).click();
   await inspectorSays(page, `${name} becomes the leader`);
   const chain = page.getByRole("region", { name: "How it came about" });
@@ -65,7 +64,6 @@ pageTest("A node's field leads to the event that changed it, and the causes of t
   await send(page, "Set", { key: "why", value: "not" });
   await stepUntil(page, "it is applied everywhere", () => document.querySelectorAll('[data-kv$=":why"]').length === 5);
   await select(page, name);
-  await page.keyboard.press("Escape");
   await inspector(page).getByRole("button", { name: "commit_index" }).click();
   await inspectorSays(page, `${name} commits`);
   await page.locator(`[data-node="${name}"][data-cause="true"]`).waitFor();
@@ -111,6 +109,7 @@ pageTest("The inspector says which nodes the vote requests of an isolated node d
 
 pageTest("On a phone, a tap on a cause selects its event", { ...PHONE, ...AFTER_ELECTION }, async ({ page }) => {
   await page.getByRole("tab", { name: "Events" }).tap();
+  await page.getByLabel("About").selectOption("elections");
   await page.getByRole("button", { name: /becomes the leader of term/ }).first().tap();
   const chain = page.getByRole("region", { name: "How it came about" });
   await chain.getByRole("button", { name: /becomes a candidate in term/ }).tap();

@@ -27,9 +27,10 @@ pageTest("The run pauses at each key moment with an explanation, and jumps to a 
   await play(page);
   await pausedAt(page, 74_000);
 
-  // The explanation stands in the place of the scenario's description.
+  assert.equal(await page.locator(".caption").isVisible(), false, "one voice speaks");
   await page.getByRole("button", { name: "Dismiss" }).click();
-  await page.getByRole("button", { name: "0.099 s" }).click();
+  await page.locator(".caption").waitFor();
+  await page.locator(".story .hint").getByRole("button", { name: "0.099 s" }).click();
   await pausedAt(page, 99_000);
   const clock = page.getByRole("textbox", { name: "Go to this time" });
   await clock.fill("soon");

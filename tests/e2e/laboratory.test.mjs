@@ -27,6 +27,7 @@ pageTest("A vote, the end of the last leader, ten events and PreVote need no scr
   await assertFound(page, panel.locator("details[open] > p", { hasText: `${old.name} crashes` }));
 
   await tab(page, "Events");
+  await page.getByLabel("About").selectOption("elections");
   await assertFound(page, panel.locator(".events-list li").nth(9));
 
   await tab(page, "Network");
@@ -39,7 +40,8 @@ pageTest("The caption tells the news of a run with other settings", { ...LAPTOP,
   const nodes = page.getByRole("textbox", { name: "Nodes" });
   await nodes.fill("3");
   await nodes.press("Enter");
-  await page.locator(".hint", { hasText: "other settings" }).waitFor();
+  await tab(page, "Events");
+  await page.locator(".story .hint", { hasText: "other settings" }).waitFor();
   await pause(page);
   await goTo(page, 1_000);
   await clickLane(page, "node-0", "node-1");

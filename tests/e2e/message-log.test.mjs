@@ -66,3 +66,10 @@ pageTest("The library has an example, which a reload keeps", async ({ page }) =>
   await page.goBack();
   await page.locator('[data-source="simulation"]').waitFor({ state: "attached" });
 });
+
+pageTest("A log has a story, with the names of its servers", { firstVisit: true }, async ({ page }) => {
+  await drop(page, [...LINES, JSON.stringify({ t_us: 50_000, ev: "crash", node: "bob" })].join("\n"));
+  await page.locator("summary", { hasText: "Story" }).click();
+  await page.locator(".story li", { hasText: "bob crashes." }).getByRole("button").click();
+  await page.locator('[data-line="10"]').waitFor();
+});

@@ -68,7 +68,7 @@ pageTest("A server that lost its disk has no vote, and with two others down nobo
   await speed(page, 40);
   await play(page);
   await page.keyboard.press("Escape");
-  await page.getByRole("tab", { name: "No leader" }).click();
+  await page.getByRole("tab", { name: "Inspector" }).click();
   await page.getByText("Nobody can be elected", { exact: true }).waitFor();
   await page.getByRole("tab", { name: "Dashboard" }).click();
   await page.locator('[data-health="no-majority"]').waitFor();

@@ -72,7 +72,6 @@ pageTest("The dashboard counts the nodes by state, and shows a crash", async ({ 
 pageTest("The inspector shows a node's state with the names of the paper", AFTER_ELECTION, async ({ page }) => {
   const { name, term } = await leader(page);
   await select(page, name);
-  await page.keyboard.press("Escape");
   const panel = page.getByRole("tabpanel");
   for (const field of ["current_term", "voted_for", "commit_index", "last_applied"]) {
     await panel.getByText(field, { exact: true }).first().waitFor();
@@ -84,7 +83,6 @@ pageTest("The events panel lists an election, and a click on it shows its cause"
   const { name, term } = await leader(page);
   await tab(page, "Events");
   const line = page.getByRole("tabpanel").getByRole("button").filter({ hasText: `${name}` }).filter({ hasText: /leader/ });
-  await line.first().waitFor();
   await page.getByLabel("About").selectOption("elections");
   await line.first().click();
   // The inspector shows the event, with the rule of the paper behind it.

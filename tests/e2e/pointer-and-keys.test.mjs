@@ -37,6 +37,7 @@ pageTest("The main button draws a split around two servers, and a new server tak
   await button(page, "Add node-5").click();
   assert.notEqual(await cutCount(page, 5), 0);
   await openTab(page, "Events");
+  await page.getByLabel("About").selectOption("all");
   await page.getByRole("combobox", { name: "Node", exact: true }).selectOption("5");
   await button(page, "Undo").click();
   assert.equal(await cutCount(page), 12);

@@ -25,6 +25,7 @@
 //! | `world()` | the state at that moment | no |
 //! | `past()` | the latest 2,000 events, and a few hundred older ones that explain something | no |
 //! | `branch_milestones()` | the latest 4,000 role changes, votes, crashes and requests of the branch | yes |
+//! | `story()` | the lines that the latest 4,000 elections, faults, commits and requests of the branch make | yes |
 //! | `timeline_summary()` | a summary of the branch for the timeline: leaders, marks, commits | yes |
 //!
 //! - An hour has a million events, so after a long jump, the session replays the run to fill `past()`.

@@ -87,7 +87,7 @@ pub mod tab {
     pub const INSPECTOR: &str = "inspector";
     /// The data of the state machines.
     pub const STATE: &str = "state";
-    /// The list of events.
+    /// The story, or a list of events.
     pub const EVENTS: &str = "events";
     /// The space-time diagram.
     pub const DIAGRAM: &str = "diagram";
@@ -119,7 +119,7 @@ impl Default for Preferences {
     fn default() -> Preferences {
         Preferences {
             theme: RwSignal::default(),
-            tab: RwSignal::new(tab::INSPECTOR.to_owned()),
+            tab: RwSignal::new(tab::EVENTS.to_owned()),
             speed: RwSignal::new(SPEED_DEFAULT),
             free_play: RwSignal::new(true),
             overlays: RwSignal::default(),
@@ -144,7 +144,8 @@ impl Preferences {
         {
             prefs.theme.set(theme);
         }
-        if let Some(tab) = read_stored("tab") {
+        // The selection is not stored, so the inspector would have nothing to show.
+        if let Some(tab) = read_stored("tab").filter(|tab| tab != tab::INSPECTOR) {
             prefs.tab.set(tab);
         }
         if let Some(letters) = read_stored("overlays") {

@@ -45,6 +45,7 @@ pub mod role;
 pub(crate) mod series;
 pub mod sides;
 pub mod states;
+pub(crate) mod story;
 pub mod tally;
 #[cfg(test)]
 mod tests;

@@ -3,19 +3,19 @@
 use mini_raft_core::raft::Fact;
 use mini_raft_core::sim::{Event, EventKind};
 
-use super::important_events::is_milestone;
+use super::story_events::is_in_story;
 use crate::msg::{EventFilter, EventsAbout};
 
 /// Whether the filter lets this event through.
 pub fn is_listed(event: &Event, filter: EventFilter) -> bool {
     let here = filter.node.is_none_or(|node| event.node.is_some_and(|at| at.0 == node));
-    here && is_about(&event.kind, filter.about)
+    (here || filter.about == EventsAbout::Story) && is_about(&event.kind, filter.about)
 }
 
 fn is_about(kind: &EventKind, about: EventsAbout) -> bool {
     match about {
         EventsAbout::All => true,
-        EventsAbout::Milestones => is_milestone(kind),
+        EventsAbout::Story => is_in_story(kind),
         EventsAbout::Elections => match kind {
             // A leader's crash is the usual reason for an election.
             EventKind::Vote { .. } | EventKind::Crash { .. } | EventKind::Restart { .. } => true,

@@ -132,7 +132,7 @@ impl ImportantEvents {
 
 /// Returns whether this is one of the most important events. An election timeout is not: it is followed by a role
 /// change, or by nothing. The latter happens again and again on a node that is isolated or removed.
-pub fn is_milestone(kind: &EventKind) -> bool {
+fn is_milestone(kind: &EventKind) -> bool {
     match kind {
         EventKind::Fact(fact) => matches!(
             fact,

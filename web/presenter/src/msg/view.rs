@@ -40,9 +40,9 @@ pub struct EventFilter {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum EventsAbout {
-    /// The most important events: elections, commits, faults, answers to clients, violations.
+    /// The story of the run. It is always about all nodes.
     #[default]
-    Milestones,
+    Story,
     /// Votes and role changes.
     Elections,
     /// Log entries that are appended, replicated, committed and applied.

@@ -1,7 +1,8 @@
-//! The events panel: break-points, the steps of the run, and its latest events.
+//! The events panel: the story of the run or a list of its latest events, and at the foot break-points and steps.
 
 mod breakpoints;
 mod steps;
+mod story;
 #[cfg(test)]
 mod tests;
 
@@ -14,6 +15,7 @@ use mini_raft_presenter::text::moment;
 
 use self::breakpoints::Breakpoints;
 use self::steps::Steps;
+pub use self::story::Story;
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
 use crate::ui::{For, explained, node_name, sentence};
 
@@ -21,22 +23,25 @@ use crate::ui::{For, explained, node_name, sentence};
 pub fn Events() -> impl IntoView {
     let run = use_run();
     let points = run.view(Refresh::Event, |session| session.player.breakpoints.list.clone());
-    let lines = run.view(Refresh::Text, latest);
+    let filter = run.view(Refresh::Event, |session| session.view_options.event_filter);
+    let is_story = Memo::new(move |_| filter.read().about == EventsAbout::Story);
+    let list = move || view! { <Latest lines=run.view(Refresh::Text, latest)/> };
     view! {
         <div class="events">
-            <Filter/>
-            <Breakpoints points/>
-            <Steps/>
-            <Latest lines/>
+            <Show when=move || is_story.get() fallback=list><Story/></Show>
+            <div class="events-foot">
+                <Filter filter/>
+                <Breakpoints points/>
+                <Steps/>
+            </div>
         </div>
     }
 }
 
-/// The choice of the events in the list, by subject and by node.
+/// The choice between the story and the lists of events, by subject and by node.
 #[component]
-fn Filter() -> impl IntoView {
+fn Filter(filter: Memo<EventFilter>) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let filter = use_run().view(Refresh::Event, |session| session.view_options.event_filter);
     let choose_about = move |event| {
         let slug = event_target_value(&event);
         let about =
@@ -53,7 +58,7 @@ fn Filter() -> impl IntoView {
     view! {
         <div class="events-filter">
             <select aria-label="About" on:change=choose_about>{about}</select>
-            <select aria-label="Node" on:change=choose_node>
+            <select aria-label="Node" hidden=move || filter.read().about == EventsAbout::Story on:change=choose_node>
                 <NodeOptions all="All nodes" chosen=Signal::derive(move || filter.read().node)/>
             </select>
         </div>
@@ -80,11 +85,13 @@ fn Latest(#[prop(into)] lines: Signal<Vec<EventLine>>) -> impl IntoView {
     // The number is not enough as a key: another run has other events with the same numbers.
     let key = |line: &EventLine| (line.event, line.at_us, line.text.clone());
     view! {
-        <p class="note" hidden=move || !lines.read().is_empty()>"Nothing of this kind has happened lately."</p>
-        <Show when=move || !lines.read().is_empty()><p class="note">{explained("t2 means term 2.")}</p></Show>
-        <ol class="events-list" reversed="">
-            <For each=move || lines.get() key let:line><Line line/></For>
-        </ol>
+        <div class="events-lines">
+            <p class="note" hidden=move || !lines.read().is_empty()>"Nothing of this kind has happened lately."</p>
+            <Show when=move || !lines.read().is_empty()><p class="note">{explained("t2 means term 2.")}</p></Show>
+            <ol class="events-list" reversed="">
+                <For each=move || lines.get() key let:line><Line line/></For>
+            </ol>
+        </div>
     }
 }
 
@@ -112,7 +119,7 @@ fn Line(line: EventLine) -> impl IntoView {
 
 /// The subjects of events, each with its value in the form and its name.
 const ABOUT: [(EventsAbout, &str, &str); 5] = [
-    (EventsAbout::Milestones, "milestones", "Main events"),
+    (EventsAbout::Story, "story", "Story"),
     (EventsAbout::Elections, "elections", "Elections"),
     (EventsAbout::Logs, "logs", "Logs"),
     (EventsAbout::Messages, "messages", "Messages"),

@@ -18,7 +18,7 @@ pub(super) fn Steps() -> impl IntoView {
     let view = use_run().view(Refresh::Text, steps);
     let stage = use_shared().stage;
     let dispatcher = use_dispatcher();
-    let summary = move || format!("Steps of this run ({})", view.read().count);
+    let summary = move || format!("Steps ({})", view.read().count);
     view! {
         <details class="steps" hidden=move || stage.read().source != RunSource::Simulation>
             <summary>{summary}</summary>

@@ -5,6 +5,7 @@ mod tests;
 
 use leptos::html;
 use leptos::prelude::*;
+use mini_raft_presenter::msg::Selection;
 use mini_raft_presenter::session::Feature;
 use web_sys::KeyboardEvent;
 
@@ -25,12 +26,12 @@ struct Panel {
 
 /// All panels, in the order of their tabs. A new panel is a folder beside this one, and a line here.
 const PANELS: &[Panel] = &[
+    Panel { name: tab::EVENTS, label: "Events", body: || super::events::Events().into_any() },
     Panel { name: tab::INSPECTOR, label: "Inspector", body: || super::inspector::Inspector().into_any() },
     Panel { name: tab::STATE, label: "Data", body: || StateMachines().into_any() },
+    Panel { name: tab::DIAGRAM, label: "Diagram", body: || super::diagram::Diagram().into_any() },
     Panel { name: "dashboard", label: "Dashboard", body: || super::dashboard::Dashboard().into_any() },
     Panel { name: "network", label: "Network", body: || super::network::Network().into_any() },
-    Panel { name: tab::EVENTS, label: "Events", body: || super::events::Events().into_any() },
-    Panel { name: tab::DIAGRAM, label: "Diagram", body: || super::diagram::Diagram().into_any() },
 ];
 
 /// The tabs and the open panel.
@@ -47,9 +48,10 @@ fn Panels() -> impl IntoView {
     // An older version of the page may have stored the name of another panel.
     effect(move || {
         if !PANELS.iter().any(|panel| panel.name == open.get()) {
-            open.set(tab::INSPECTOR.to_owned());
+            open.set(tab::EVENTS.to_owned());
         }
     });
+    follow_selection(open);
     view! {
         <aside class="side" lang="en" aria-label="Panels">
             <EnglishNote/>
@@ -78,6 +80,33 @@ fn Panels() -> impl IntoView {
             </Show>
         </aside>
     }
+}
+
+/// Opens the inspector in place of the events when the user selects something. Any other panel stays, because the user
+/// has chosen to watch it. When the selection ends, the inspector gives way to the panel that was open before.
+fn follow_selection(open: RwSignal<String>) {
+    let run = use_run();
+    let inspections = run.view(Refresh::Event, |session| session.selection.inspections());
+    let has_selection = run.view(Refresh::Event, |session| session.selection.current() != Selection::Nothing);
+    let before = StoredValue::new(tab::EVENTS.to_owned());
+    effect(move || {
+        if *open.read() != tab::INSPECTOR {
+            before.set_value(open.get());
+        }
+    });
+    // What was selected in another view opens nothing.
+    let seen = StoredValue::new((inspections.get_untracked(), has_selection.get_untracked()));
+    effect(move || {
+        let (seen_inspections, had_selection) = seen.get_value();
+        seen.set_value((inspections.get(), has_selection.get()));
+        let is_chosen = has_selection.get() && inspections.get() != seen_inspections;
+        let has_ended = had_selection && !has_selection.get();
+        if is_chosen && *open.read_untracked() == tab::EVENTS {
+            open.set(tab::INSPECTOR.to_owned());
+        } else if has_ended && *open.read_untracked() == tab::INSPECTOR {
+            open.set(before.get_value());
+        }
+    });
 }
 
 /// The row of tabs. `open` is the name of the open panel. The arrow keys, Home and End open another one.
@@ -120,8 +149,10 @@ fn Tabs(open: RwSignal<String>) -> impl IntoView {
 fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
     let is_inspector = panel.name == tab::INSPECTOR;
     // The inspector's tab is named after what is selected.
-    let selected = use_run()
-        .view(Refresh::Text, move |session| if is_inspector { title(session) } else { String::new() });
+    let selected = use_run().view(Refresh::Text, move |session| {
+        let has_selection = session.selection.current() != Selection::Nothing;
+        if is_inspector && has_selection { title(session) } else { String::new() }
+    });
     let label = move || {
         let selected = selected.get();
         if selected.is_empty() { panel.label.to_owned() } else { selected }

@@ -13,7 +13,7 @@ async fn arrow_keys_turn_the_tabs_and_one_panel_is_open() {
     settled().await;
     let open = || mounted.count("[role='tabpanel']:not([hidden])");
     let selected = || attribute(&mounted.find("[role='tab'][aria-selected='true']"), "id");
-    let first = PANELS.iter().position(|panel| panel.name == tab::INSPECTOR).expect("there is an inspector");
+    let first = PANELS.iter().position(|panel| panel.name == tab::EVENTS).expect("there are events");
     let id_of = |panel: &Panel| format!("tab-{}", panel.name);
     assert_eq!((open(), selected()), (1, id_of(&PANELS[first])));
     mounted.press("[role='tablist']", "ArrowRight");

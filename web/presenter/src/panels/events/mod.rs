@@ -1,4 +1,5 @@
-//! The events panel: break-points, the steps of the run, and its latest events.
+//! The events panel: the story of the run, its latest events, and its steps.
 
 pub mod steps;
+pub mod story;
 pub mod view;

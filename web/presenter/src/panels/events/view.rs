@@ -97,14 +97,11 @@ mod tests {
     }
 
     #[test]
-    fn milestones_tell_the_story_and_leave_out_the_rest() {
+    fn the_newest_event_comes_first() {
         let (sample, leader) = TestRun::with_entry();
-        let listed = texts(&sample, EventFilter::default());
-        let position = |part: &str| listed.iter().position(|text| text.contains(part));
-        let elected = position("becomes the leader of term 1").expect("the election");
-        let committed = position(&format!("{leader} commits entry 2")).expect("the commit");
-        assert!(committed < elected, "the newest first");
-        assert!(!listed.iter().any(|text| text.contains("heartbeat")));
+        let listed = texts(&sample, EventFilter { node: Some(leader.0), about: EventsAbout::Logs });
+        let position = |part: &str| listed.iter().position(|text| text.contains(part)).expect(part);
+        assert!(position("commits entry 2") < position("commits entry 1"));
     }
 
     #[test]

@@ -10,6 +10,7 @@ use mini_raft_course::faq::Entry;
 use crate::analysis::series::SeriesEvents;
 use crate::history::important_events::is_branch_milestone;
 use crate::history::push_bounded;
+use crate::history::story_events::StoryEvents;
 use crate::history::timeline_summary::TimelineSummary;
 use crate::history::writes::WriteHistory;
 
@@ -22,6 +23,7 @@ pub(super) struct BranchSummary {
     /// The events that are kept one by one, including those after the present moment.
     pub(super) milestones: VecDeque<Event>,
     pub(super) timeline: TimelineSummary,
+    pub(super) story: StoryEvents,
     pub(super) results: ResultHistory,
     pub(super) series: SeriesEvents,
     pub(super) writes: WriteHistory,
@@ -38,6 +40,7 @@ impl BranchSummary {
     /// Processes an event, unless it was processed before. Events come in order.
     pub(super) fn observe(&mut self, event: &Event) {
         self.timeline.observe(event);
+        self.story.observe(event);
         self.results.observe(event);
         self.series.observe(event);
         self.writes.observe(event);
@@ -59,6 +62,7 @@ impl BranchSummary {
         self.results.cut(at);
         self.series.cut(at);
         self.writes.cut(at);
-        self.timeline.cut(at)
+        let first = self.timeline.cut(at);
+        self.story.cut(at, first)
     }
 }

@@ -28,7 +28,9 @@ use super::course::LessonBookmark;
 use super::replaced_runs::ReplacedRuns;
 use crate::analysis::Analysis;
 use crate::analysis::series::WholePast;
+use crate::analysis::story::{self, Line};
 use crate::history::past_events::Past;
+use crate::history::story_events::is_in_story;
 use crate::history::timeline_summary::TimelineSummary;
 use crate::message_log::MessageLog;
 use crate::msg::Place;
@@ -265,6 +267,20 @@ impl ActiveRun {
     /// The summary of the present branch, for the timeline.
     pub fn timeline_summary(&self) -> &TimelineSummary {
         &self.history.summary().timeline
+    }
+
+    /// Returns the story of the branch, and whether it reaches back to the start of the run.
+    pub(crate) fn story(&self) -> (Vec<Line<'_>>, bool) {
+        let kept = &self.history.summary().story;
+        let count = self.event_count();
+        let is_present_forgotten = kept.forgotten().is_some_and(|forgotten| count <= forgotten);
+        if is_present_forgotten {
+            let past = self.history.past();
+            let events = past.iter().filter(|event| is_in_story(&event.kind));
+            let is_whole = past.front().is_none_or(|first| first.seq == 0);
+            return (story::story(events, self.world(), count), is_whole);
+        }
+        (story::story(kept.events().iter(), self.world(), count), kept.forgotten().is_none())
     }
 
     /// The past since the run began, as far as the columns of its answer list it.

@@ -35,12 +35,18 @@ pub struct SelectionState {
     /// The previous selections on the way from event to event, the latest last.
     trail: Vec<Selection>,
     is_menu_open: bool,
+    inspections: u64,
 }
 
 impl SelectionState {
     /// What is selected.
     pub fn current(&self) -> Selection {
         self.current
+    }
+
+    /// How often a selection was meant for the inspector. A step through a list of events is not: the list must stay.
+    pub fn inspections(&self) -> u64 {
+        self.inspections
     }
 
     /// Calls `look` with the remembered events. If an event is selected and playback is paused, these include the next
@@ -67,6 +73,9 @@ impl SelectionState {
 
     /// Changes the selection. A step to another event skips those that `filter` hides from the list of events.
     pub(super) fn update(&mut self, msg: SelectionMsg, player: &mut Player, filter: EventFilter) {
+        if matches!(msg, SelectionMsg::Select(_) | SelectionMsg::Follow(_) | SelectionMsg::StepMessage(_)) {
+            self.inspections += 1;
+        }
         match msg {
             SelectionMsg::Select(selection) => self.navigate_to(selection, player),
             SelectionMsg::Follow(follow) => self.follow(follow, player),
@@ -104,6 +113,7 @@ impl SelectionState {
             self.forget_vanished_message(player);
         }
         if let Some(event) = changes.stopped_at {
+            self.inspections += 1;
             self.select(Selection::Event(event), player);
         }
     }

@@ -7,6 +7,7 @@ use crate::cluster_view::log::CellProof;
 use crate::cluster_view::run_source::RunSource;
 use crate::graphics::node_state::NodeState;
 use crate::msg::{MessageLogMsg, PageView};
+use crate::panels::events::story::tests::told;
 use crate::text;
 
 /// A log that a test writes. Its servers are `a`, `b` and `c`.
@@ -79,6 +80,19 @@ fn opened(log: &Log) -> PageSession {
 fn log_of(session: &PageSession, node: usize) -> Vec<(String, CellProof)> {
     let row = &session.message_log().expect("a log").rows(session.now(), 1..10)[node];
     row.cells.iter().map(|cell| cell.label.to_string()).zip(row.proofs.iter().copied()).collect()
+}
+
+#[test]
+fn the_story_of_a_log_counts_no_votes_and_no_entries() {
+    let mut log = Log::broken();
+    log.add(json!({"ev": "crash", "node": "b"}));
+    log.add(json!({"ev": "restart", "node": "b"}));
+    let mut session = opened(&log);
+    session.update(PlaybackMsg::Seek { at_us: u64::MAX });
+    let told = told(&session);
+    assert_eq!(told[0], "node-0 leads term 1.");
+    assert!(told[1].starts_with("Matching kept is violated."), "{told:?}");
+    assert_eq!(told[2..], ["node-1 crashes.", "node-1 restarts."]);
 }
 
 #[test]

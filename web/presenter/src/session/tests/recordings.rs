@@ -6,6 +6,7 @@ use mini_raft_course::parts::Parts;
 use super::*;
 use crate::history::causes::{RootCause, chain};
 use crate::msg::{ClusterMsg, FileFormat, LibraryMsg, Msg, PlaybackMsg, ShareMsg};
+use crate::panels::events::story::tests::told;
 use crate::panels::inspector::view::inspector_view;
 use crate::text;
 
@@ -47,6 +48,16 @@ pub(super) fn open(text: String) -> PageSession {
 
 fn leader(session: &PageSession) -> Option<String> {
     session.world().leader().map(|id| id.to_string())
+}
+
+#[test]
+fn the_story_of_a_recording_tells_only_what_the_nodes_have_reported() {
+    let mut session = open(recording());
+    session.update(PlaybackMsg::Seek { at_us: 850_000 });
+    assert_eq!(
+        told(&session),
+        ["node-1 leads term 1.", "node-1 goes down.", "node-2 wins term 2 with 2 votes."]
+    );
 }
 
 #[test]

@@ -1,0 +1,209 @@
+//! The words of the story. A line says what happens, and a note below it says why, or what came of it.
+
+use mini_raft_core::raft::{Configuration, Fact, Index, NodeId, RoleReason, Term};
+use mini_raft_core::sim::command::LinkTargets;
+use mini_raft_core::sim::event::ClientError;
+use mini_raft_core::sim::{Command, Event, EventKind, Target};
+
+use crate::analysis::story::{Happening, Line};
+use crate::session::RunKind;
+use crate::stored_english::finding;
+use crate::text::{self, capital, entries, names, plural};
+
+/// The two sentences of a line. The note may be empty.
+pub(super) struct Words {
+    pub(super) text: String,
+    pub(super) note: String,
+}
+
+fn noted(text: impl Into<String>, note: impl Into<String>) -> Words {
+    Words { text: text.into(), note: note.into() }
+}
+
+fn plain(text: impl Into<String>) -> Words {
+    noted(text, "")
+}
+
+/// Words a line. It says no more than a run of this kind can know.
+pub(super) fn words(line: &Line, kind: RunKind) -> Words {
+    let event = line.event;
+    let node = text::or_none(event.node);
+    match &line.happening {
+        Happening::Leads { votes, commits } => {
+            let term = event.term;
+            let text = match votes {
+                Some(votes) => {
+                    format!("{node} wins term {term} with {}.", plural((*votes).into(), "vote", "votes"))
+                }
+                None => format!("{node} leads term {term}."),
+            };
+            let note = commits.map(|commits| format!("It commits {}.", entries(commits.first, commits.last)));
+            noted(text, note.unwrap_or_default())
+        }
+        Happening::StepsDown(Some(why)) => noted(format!("{node} steps down."), reason_to_step_down(why)),
+        Happening::StepsDown(None) => plain(format!("{node} no longer leads.")),
+        Happening::ElectionsFail { candidates, is_repeated } => failed_elections(candidates, *is_repeated),
+        Happening::MoreLinks(others) => links(event, others),
+        Happening::Request { answer } => {
+            noted(text::event(event), answer.map(answer_note).unwrap_or_default())
+        }
+        Happening::EntriesRemoved { servers, first, last } => {
+            let verb = if servers.len() == 1 { "loses" } else { "lose" };
+            let text = format!("{} {verb} {}.", names(servers), entries(*first, *last));
+            noted(text, format!("The leader has another entry {first}."))
+        }
+        Happening::Snapshots { servers, up_to } => snapshots(servers, *up_to),
+        Happening::Members(configuration) => members(&node, configuration),
+        Happening::Single => single(&node, event, kind),
+    }
+}
+
+fn reason_to_step_down(why: &RoleReason) -> String {
+    match why {
+        RoleReason::QuorumLost { heard, needed, missing, .. } => match missing.as_slice().len() {
+            0 => format!("It reaches {heard}, and needs {needed}."),
+            silent => format!("It reaches {heard} of {}, and needs {needed}.", *heard as usize + silent),
+        },
+        RoleReason::HigherTerm { from, term, .. } => {
+            format!("It hears of the higher term {term} from {from}.")
+        }
+        RoleReason::LeaderDiscovered { leader } => format!("It hears that {leader} leads the same term."),
+        RoleReason::Removed { .. } => "It is no longer a voter.".to_owned(),
+        RoleReason::WriteFailed => "A write to its disk has failed.".to_owned(),
+        // No leader loses its role for these reasons.
+        RoleReason::ElectionTimeout
+        | RoleReason::PreVoteWon { .. }
+        | RoleReason::ElectionWon { .. }
+        | RoleReason::TimeoutNow { .. } => String::new(),
+    }
+}
+
+fn failed_elections(candidates: &[NodeId], is_repeated: bool) -> Words {
+    let servers = names(candidates);
+    match (candidates.len(), is_repeated) {
+        (1, false) => plain(format!("{servers} fails to win an election.")),
+        (1, true) => plain(format!("{servers} fails to win, again and again.")),
+        (_, false) => plain(format!("{servers} fail to win an election.")),
+        (_, true) => plain(format!("{servers} fail to win, again and again.")),
+    }
+}
+
+/// Words the cuts or the repairs of one moment.
+fn links(first: &Event, others: &[&Event]) -> Words {
+    let all: Vec<LinkTargets> =
+        std::iter::once(&first).chain(others).filter_map(|event| link(event)).collect();
+    let change =
+        if matches!(first.kind, EventKind::Fault(Command::Cut { .. })) { "are cut" } else { "work again" };
+    let from = all[0].from;
+    if !all.iter().all(|link| link.from == from && link.both) {
+        let arrows: Vec<String> = all.iter().map(arrow).collect();
+        return noted(format!("{} links {change}.", all.len()), text::enumerated(&arrows));
+    }
+    let ends: Vec<Target> = all.iter().map(|link| link.to).collect();
+    noted(format!("{} links of {from} {change}.", all.len()), format!("They lead to {}.", listed(&ends)))
+}
+
+fn link(event: &Event) -> Option<LinkTargets> {
+    match event.kind {
+        EventKind::Fault(Command::Cut { from, to, both }) => Some(LinkTargets { from, to, both }),
+        EventKind::Fault(Command::Heal { link }) => link,
+        _ => None,
+    }
+}
+
+fn arrow(link: &LinkTargets) -> String {
+    format!("{} {} {}", link.from, if link.both { "⇄" } else { "→" }, link.to)
+}
+
+fn listed(servers: &[Target]) -> String {
+    text::listed(servers.iter().map(Target::to_string).collect())
+}
+
+fn answer_note(answer: &Event) -> String {
+    let EventKind::Return { result, .. } = &answer.kind else { return String::new() };
+    match result {
+        Ok(outcome) => format!("{}.", capital(text::outcome(outcome))),
+        Err(ClientError::Rejected) => "It is refused, and not done.".to_owned(),
+        Err(ClientError::Unknown) => "You never learn whether it is done.".to_owned(),
+    }
+}
+
+fn snapshots(servers: &[NodeId], up_to: Option<Index>) -> Words {
+    let who = names(servers);
+    match (servers.len(), up_to) {
+        (1, Some(index)) => plain(format!("{who} takes a snapshot up to entry {index}.")),
+        (1, None) => plain(format!("{who} takes snapshots.")),
+        (_, Some(index)) => plain(format!("{who} take snapshots up to entry {index}.")),
+        (_, None) => plain(format!("{who} take snapshots.")),
+    }
+}
+
+fn members(leader: &str, configuration: &Configuration) -> Words {
+    if configuration.is_joint() {
+        let text = format!("{leader} begins to change the voters.");
+        return noted(text, "Its configuration has the old and the new ones.");
+    }
+    let all = |servers: &[NodeId]| text::listed(servers.iter().map(NodeId::to_string).collect());
+    let mut note = format!("Voters: {}.", all(configuration.voters()));
+    if !configuration.learners().is_empty() {
+        note += &format!(" Without a vote: {}.", all(configuration.learners()));
+    }
+    noted(format!("{leader} appends a new configuration."), note)
+}
+
+fn single(node: &str, event: &Event, kind: RunKind) -> Words {
+    // A recorder only infers these from the silence of a real node.
+    let is_inferred = kind == RunKind::Recording;
+    match &event.kind {
+        EventKind::Crash { .. } if is_inferred => plain(format!("{node} goes down.")),
+        EventKind::Pause if is_inferred => plain(format!("{node} stops answering.")),
+        EventKind::Resume if is_inferred => plain(format!("{node} answers again.")),
+        EventKind::Crash { lost } => {
+            let note = lost.map(|first| format!("Its log from entry {first} on was not on disk."));
+            noted(format!("{node} crashes."), note.unwrap_or_default())
+        }
+        EventKind::Pause => plain(format!("{node} pauses.")),
+        // A message log does not say what a disk holds.
+        EventKind::Restart { .. } if kind == RunKind::MessageLog => plain(format!("{node} restarts.")),
+        EventKind::Restart { hard_state, last, snapshot_index } => {
+            restart(node, hard_state.current_term, last.index, *snapshot_index)
+        }
+        EventKind::Snapshot { last_included, .. } => noted(
+            format!("{node} installs the leader's snapshot."),
+            format!("It covers the log up to entry {}.", last_included.index),
+        ),
+        EventKind::Fault(Command::Partition { groups }) => split(groups),
+        EventKind::Violation(violation) => {
+            noted(format!("{}.", text::brief_event(event)), finding(&violation.detail))
+        }
+        EventKind::Fact(Fact::TransferStarted { to }) => {
+            plain(format!("{node} begins to hand over to {to}."))
+        }
+        _ => plain(text::event(event)),
+    }
+}
+
+fn restart(node: &str, term: Term, last: Index, snapshot: Index) -> Words {
+    if term == Term::ZERO && last == Index::ZERO {
+        plain(format!("{node} starts with an empty log."))
+    } else if snapshot == Index::ZERO {
+        plain(format!("{node} restarts with {}.", plural(last.0, "entry", "entries")))
+    } else {
+        noted(format!("{node} restarts with a snapshot."), format!("Its log ends at entry {last}."))
+    }
+}
+
+fn split(groups: &[Vec<Target>]) -> Words {
+    let smaller = match groups {
+        [one, other] if one.len() < other.len() => one,
+        [one, other] if other.len() < one.len() => other,
+        // A single group may have all servers, and then nothing is split.
+        [all] => return plain(format!("Only the links among {} work.", listed(all))),
+        _ => {
+            let sides: Vec<String> = groups.iter().map(|group| listed(group)).collect();
+            return noted("The network splits.", sides.join(" | "));
+        }
+    };
+    let verb = if smaller.len() == 1 { "is" } else { "are" };
+    noted("The network splits.", format!("{} {verb} cut off.", listed(smaller)))
+}
