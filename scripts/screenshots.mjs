@@ -101,7 +101,7 @@ async function openLink(page, fragment, ready) {
 }
 
 async function openLaboratory(page) {
-  await openLink(page, "#view=laboratory", '[data-clock][data-playing="false"]');
+  await openLink(page, "#s=default&play", '[data-clock][data-playing="false"]');
   await page.locator(".notice").waitFor({ state: "detached" });
   await speed(page, USUAL_SPEED);
 }

@@ -26,7 +26,7 @@ export function testIn(browser, missing, start) {
     const engine = await start();
     try {
       const page = userActions(engine);
-      await page.open(`${site.url}#view=laboratory`);
+      await page.open(`${site.url}#s=default&play`);
       const parts = { replacesLeader, goesBackInTime, closesLists, showsPlayAndLearn, worksOffline, playsAnimation, placesTooltips, opensSavedFiles };
       for (const [name, part] of Object.entries(parts)) {
         await context.test(name, async () => {

@@ -109,6 +109,25 @@ pageTest("The views show the same moment; a reload keeps the view, and a link do
   await viewIs(page, "learn");
 });
 
+pageTest("The laboratory's link shows the run of Play, unless it names a run or a moment", { open: false, reducedMotion: "reduce" }, async ({ page, openPage }) => {
+  const scenario = () => page.getByRole("combobox", { name: "Scenario" }).evaluate((menu) => menu.selectedOptions[0].textContent);
+  const open = async (link) => {
+    await page.goto("about:blank");
+    await openPage(link);
+    await viewIs(page, "laboratory");
+  };
+  await open("#view=laboratory");
+  assert.match(await scenario(), /^Five servers keep the same data/);
+  await choose(page, "node-2", "Crash");
+  await open("#view=laboratory");
+  await becomes(page, "node-2", { role: "down" });
+  for (const link of ["#s=default&view=laboratory", "#t=1000&view=laboratory", "#embed=stage,top&view=laboratory"]) {
+    await open(link);
+    await becomes(page, "node-2", { role: "follower" });
+    assert.doesNotMatch(await scenario(), /keep the same data/, link);
+  }
+});
+
 pageTest("Back and Forward between two views keep the work of both, also after a reload", FIRST_VISIT, async ({ page }) => {
   await pause(page);
   await switchView(page, "Laboratory");

@@ -66,7 +66,7 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         let dispatcher = Dispatcher::default();
         let connection = Connection::new(node, dispatcher);
         let view = view_of_address().unwrap_or_else(remembered_view);
-        let run = RunHandle::new(PageSession::in_view(view, prefs.speed.get_untracked()));
+        let run = RunHandle::new(first_session(view, prefs.speed.get_untracked()));
         follow_layout(run, dispatcher);
         if has_closed_experiments() {
             run.update(|session| session.update(Msg::ShowExperiments(false)));
@@ -104,6 +104,17 @@ fn mount(node: RwSignal<Option<ServingNode>>) {
         keyboard::listen();
         view! { <Page news=announcement/> }
     });
+}
+
+/// Returns the session with which the page starts. The link of a view's tab shows Play's run, as a click on it does.
+fn first_session(view: PageView, speed: f64) -> PageSession {
+    let address = browser::fragment();
+    if !matches!(fragment::parse(&address), Some(Ok(link)) if link.names_only_view()) {
+        return PageSession::in_view(view, speed);
+    }
+    let mut session = PageSession::in_view(PageView::Play, speed);
+    session.update(Msg::SwitchView(view));
+    session
 }
 
 /// The whole page. Its components word their labels once, so it rebuilds them for another language.

@@ -78,6 +78,12 @@ impl Fragment<'_> {
             None => self.projector.then_some(PageView::Play),
         }
     }
+
+    /// Whether the link names a view, but no run, no moment and no embedding. It then shows Play's run, as a tab does.
+    pub fn names_only_view(&self) -> bool {
+        let without_layout = Fragment { view: None, plays: false, projector: false, ..self.clone() };
+        self.view.is_some() && without_layout == Fragment::default()
+    }
 }
 
 /// How many requests the client of Play's scenario has sent. The page knows its script, so a link needs only the count.
@@ -278,7 +284,12 @@ pub fn without_embedding(fragment: &str, view: PageView) -> String {
         parts.filter(|part| !matches!(part.split('=').next(), Some("" | "embed" | "view"))).collect();
     let view = format!("view={}", view.name());
     parts.push(&view);
-    format!("#{}", parts.join("&"))
+    let link = format!("#{}", parts.join("&"));
+    // An embedded laboratory without a scenario shows free play, which the whole page opens only by its name.
+    let is_laboratory =
+        matches!(parse(fragment), Some(Ok(embedded)) if embedded.opens_in() == Some(PageView::Laboratory));
+    let names_only_view = matches!(parse(&link), Some(Ok(whole)) if whole.names_only_view());
+    if is_laboratory && names_only_view { format!("{link}&s=default") } else { link }
 }
 
 /// The link to this step of a lesson, or to a question. `packed` is the file of a lesson that somebody has made; if it is
@@ -408,6 +419,16 @@ mod tests {
             "#s=a&t=5&play&view=play"
         );
         assert_eq!(without_embedding("#view=play&embed", PageView::Laboratory), "#view=laboratory");
+        assert_eq!(without_embedding("#embed=stage,side", PageView::Laboratory), "#view=laboratory&s=default");
+    }
+
+    #[test]
+    fn a_run_a_moment_or_an_embedding_is_more_than_a_view() {
+        let names_only_view = |link| matches!(parse(link), Some(Ok(link)) if link.names_only_view());
+        assert!(names_only_view("#view=laboratory") && names_only_view("#view=laboratory&play"));
+        for link in ["#view=laboratory&s=default", "#view=laboratory&t=5", "#view=laboratory&embed", "#projector"] {
+            assert!(!names_only_view(link), "{link}");
+        }
     }
 
     #[test]
