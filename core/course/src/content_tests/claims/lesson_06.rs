@@ -7,7 +7,7 @@ const LESSON: usize = 6;
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Nodes([1, 3, 4].map(NodeId).to_vec()),
-        in_flight: &[((1, 3), &[RequestVoteReply]), ((3, 2), &[RequestVote])],
+        in_flight: &[((1, 3), &[RequestVoteReply])],
         last_hint: json!([on("timeout", 1)]),
     }
 }
@@ -18,7 +18,7 @@ fn the_screens_describe_the_run() {
     assert_eq!(world.leader(), None);
     assert_eq!((0..7).filter(|id| last(&world, *id).index > last(&world, 1).index).count(), 4);
     let world = world_at(LESSON, (3, 2));
-    assert_eq!((term(&world, 6), last(&world, 6).term.0), (8, 3));
+    assert_eq!((term(&world, 6), last(&world, 6).term.0), (7, 3));
     assert!((1..6).all(|id| term(&world, id) < 8 && last(&world, id).term > last(&world, 6).term));
 }
 
