@@ -58,15 +58,11 @@ impl Attempt {
         let script = self.script();
         let Some(made) = journal.get(script.start.scenario.steps.len()..) else { return true };
         let (due, _) = script.split_at(self.start_time());
-        let mut pairs = made.iter().zip(script.steps);
-        !(due.len()..=script.steps.len()).contains(&made.len())
-            || pairs.any(|((at, command), step)| {
-                *command != step.command || at.0.abs_diff(step.at.0) > SHIFT_MAX.0
-            })
+        !(due.len()..=script.steps.len()).contains(&made.len()) || !follows_steps(made, script.steps)
     }
 
     /// Returns the steps of the current page from this moment on, and the moment at which the page is done.
-    fn steps_of_page(&self, now: Micros) -> (Vec<Step>, Micros) {
+    pub(super) fn steps_of_page(&self, now: Micros) -> (Vec<Step>, Micros) {
         let script = self.script();
         let done_at = match self.page() {
             Page::Card(page) => self.card_times[page],
@@ -84,11 +80,6 @@ impl Demo {
     /// Prepares to do these steps in this run, and to play up to this moment.
     pub fn new(run: &Run, steps: Vec<Step>, until: Micros) -> Demo {
         Demo { pace: Pace::of(run, &steps, until), steps: steps.into(), until }
-    }
-
-    /// The steps that it still has to do.
-    pub fn steps_left(&self) -> Vec<Step> {
-        self.steps.iter().cloned().collect()
     }
 
     /// Whether the run has not passed a step that is still to do, nor the end.
@@ -109,4 +100,10 @@ impl Demo {
     fn next_at(&self) -> Micros {
         self.steps.front().map_or(self.until, |step| step.at)
     }
+}
+
+/// Whether each of these commands is the step at its position, and was given at the time of that step.
+pub(super) fn follows_steps(made: &[(Micros, Command)], steps: &[Step]) -> bool {
+    let mut pairs = made.iter().zip(steps);
+    pairs.all(|((at, command), step)| *command == step.command && at.0.abs_diff(step.at.0) <= SHIFT_MAX.0)
 }

@@ -41,7 +41,10 @@ impl Attempt {
     /// [`Attempt::met_at`] has changed.
     pub fn judge(&mut self, run: &Run) -> bool {
         // Ask the judge directly: `standing` would also work out what is still unmet.
-        let met_at = self.judge_index().and_then(|index| run.judges().get(index)?.met_at());
+        let mut met_at = self.judge_index().and_then(|index| run.judges().get(index)?.met_at());
+        if met_at.is_some() && self.has_wrong_steps(run) {
+            met_at = None;
+        }
         if met_at == self.met_at {
             return false;
         }
@@ -77,7 +80,7 @@ impl Attempt {
     }
 
     /// The position of the current page's judge among the run's judges.
-    fn judge_index(&self) -> Option<usize> {
+    pub(super) fn judge_index(&self) -> Option<usize> {
         match (self.page(), self.state.run_of) {
             (Page::Card(page), RunOf::Cards(scene)) => {
                 judged_pages(&self.lesson, scene).position(|(judged, _)| judged == page)

@@ -5,6 +5,7 @@ pub mod checklist;
 mod demo;
 mod judge_task;
 mod out_of_reach;
+mod own_actions;
 mod pace;
 mod pages;
 mod proof;
@@ -22,6 +23,7 @@ pub use self::begin_run::NewRun;
 use self::begin_run::{RunOf, card_times};
 pub use self::demo::{Demo, DemoStep};
 pub use self::out_of_reach::Obstacle;
+pub use self::own_actions::{Rest, cuts, end_of_requests};
 pub use self::pages::{Page, pages};
 use crate::answer::{AnswerPart, is_same_answer};
 use crate::lesson::Lesson;
@@ -38,6 +40,9 @@ pub struct Attempt {
     pub pages: Vec<Page>,
     /// Where the student is.
     pub state: AttemptState,
+    /// Whether a card counts as done only by its own steps, because the pages after it describe their result. Otherwise
+    /// any action will do that makes its condition true.
+    pub needs_own_steps: bool,
     /// The step to which each page belongs.
     steps: Vec<usize>,
     /// When the condition of each page of a card comes true, if everything is done as the lesson says.
@@ -100,8 +105,17 @@ impl Attempt {
         let card_times = card_times(&lesson);
         let state = AttemptState { progress, ..AttemptState::default() };
         let case_at = lesson.moment_of_case();
-        let attempt =
-            Attempt { lesson, pages, state, steps, card_times, case_at, proof_at: None, met_at: None };
+        let attempt = Attempt {
+            lesson,
+            pages,
+            state,
+            needs_own_steps: false,
+            steps,
+            card_times,
+            case_at,
+            proof_at: None,
+            met_at: None,
+        };
         Attempt { proof_at: attempt.find_proof(), ..attempt }
     }
 
@@ -172,8 +186,10 @@ impl Attempt {
             }
             Page::Question if self.waits_for_answer() => Action::Answer,
             Page::Question if self.question_shows_answer() => Action::Demonstrate,
-            Page::Task(task) if !progress.solved.contains(&task) => match self.standing(run) {
+            // The run decides, so a task that was solved before can be done again.
+            Page::Task(task) => match self.standing(run) {
                 Some(Standing::Open(_)) => Action::Play,
+                Some(Standing::Met(_)) if progress.solved.contains(&task) => Action::Next,
                 _ => Action::StartOver,
             },
             _ => Action::Next,

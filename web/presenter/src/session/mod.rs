@@ -275,6 +275,7 @@ impl PageSession {
     fn handle(&mut self, msg: Msg) {
         let run_id = self.run().id();
         let journal = self.run().timeline().journal().to_vec();
+        let is_action = matches!(msg, Msg::Cluster(_) | Msg::MenuKey { .. });
         let is_handled =
             self.steer_message_log(&msg) || self.steer_between_runs(&msg) || self.steer_by_hand(&msg);
         if !is_handled {
@@ -286,6 +287,9 @@ impl PageSession {
             // After Undo, for example, it would go on without the step that was taken back.
             self.course.stop_demo();
             self.course.pause_if_changed(&mut self.player);
+            if is_action {
+                self.course.follow_action(&mut self.player);
+            }
         }
     }
 

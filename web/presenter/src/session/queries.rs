@@ -142,7 +142,7 @@ impl PageSession {
         if self.run().is_by_hand() {
             self.keep_moves(&mut menu);
         }
-        if self.faq_offers(Control::SlowClock) {
+        if self.faq_offers(Control::SlowClock) || self.course.needs_slow_clock(self.run()) {
             menu.offer_slow_clock();
         }
         Some(menu)

@@ -152,7 +152,7 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
         move || question.read().is_some() || answer.read().is_some() || !parts.read().is_empty();
     scroll::follow_changes(view);
     let judgement = move || {
-        let JudgementView { state, words } = state.get();
+        let JudgementView { state, words, .. } = state.get();
         let name = state.map_or("", TaskState::name);
         (!words.is_empty()).then(|| view! { <p class="lesson-state" data-state=name>{sentence(words)}</p> })
     };
@@ -165,7 +165,7 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
         Some(view! { <b class="next-goal" aria-hidden="true">{sentence(goal.name)}</b> })
     };
     view! {
-        <div class="details" class:task=move || is_task(view)>
+        <div class="details" class:task=move || is_task(view) class:remark=move || state.read().is_remark>
             <div class="lesson-now" data-details=has_details>
                 <div>{move || answer.get().map(|answer| view! { <Answer answer/> })}</div>
                 {move || question.get().map(|question| view! { <Question question/> })}

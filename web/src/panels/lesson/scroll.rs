@@ -33,10 +33,12 @@ const EXPLANATION: &[&str] = &[".inspector", ".inspector .why"];
 const HINT: &[&str] = &[".lesson-list", ".ring", ".lesson-hint"];
 /// The verdict on a task, and the part that says why it is lost.
 const VERDICT: &[&str] = &[".lesson-state", ".lesson [data-sign=failed]"];
+/// What an action has done to the run of a card. An upright window pins it, so that the stage stays under the finger.
+const REMARK: &[&str] = &[".lesson-state"];
 /// The student acts on the stage.
 const NEW_ATTEMPT: &[&str] = &[".ring"];
 
-/// Scrolls to each new page, explanation, hint and verdict.
+/// Scrolls to each new page, explanation, hint, remark and verdict.
 pub(super) fn follow_changes(view: Memo<LessonView>) {
     Effect::new(move |before: Option<LessonView>| {
         let now = view.get();
@@ -68,6 +70,9 @@ fn changed(before: &LessonView, now: &LessonView) -> &'static [&'static str] {
     }
     if now.hint != before.hint && !now.hint.is_empty() {
         return HINT;
+    }
+    if now.state.is_remark && now.state != before.state {
+        return REMARK;
     }
     if now.state.state == before.state.state {
         return &[];

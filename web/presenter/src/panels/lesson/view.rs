@@ -108,6 +108,18 @@ pub struct JudgementView {
     pub state: Option<TaskState>,
     /// The state in words.
     pub words: String,
+    /// Whether the words say what the student's actions have done to the run of a card. They must be in sight.
+    pub is_remark: bool,
+}
+
+impl JudgementView {
+    fn new(state: Option<TaskState>, words: String) -> JudgementView {
+        JudgementView { state, words, is_remark: false }
+    }
+
+    fn remark(words: String) -> JudgementView {
+        JudgementView { state: None, words, is_remark: true }
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -313,11 +325,13 @@ fn task_rule(task: &Task, session: &PageSession) -> String {
 fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonView {
     let attempt = &open.attempt;
     let card_label = attempt.card().and_then(|card| card.button.as_deref()).map(|name| open.words(name));
+    // After the student's last action, a card may be true a little before it turns by itself.
+    let turns_by_itself =
+        action == Action::Demonstrate || (attempt.card().is_some() && !attempt.is_only_text());
+    let is_playing_step = session.player.is_playing() && open.has_demo() && turns_by_itself;
     // Scripts find the playback's buttons by the names Play and Pause, so the main button has longer ones.
     let (name, kind) = match action {
-        Action::Demonstrate if session.player.is_playing() && open.has_demo() => {
-            (t!("Playing …"), ButtonKind::Wait)
-        }
+        Action::Demonstrate | Action::Next if is_playing_step => (t!("Playing …"), ButtonKind::Wait),
         Action::Demonstrate | Action::Play
             if session.player.is_playing() && !open.is_changed(session.run()) =>
         {
@@ -409,16 +423,20 @@ fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> Judgem
     let progress = open.progress();
     if open.is_changed(session.run()) {
         let words = tr!("You have changed the run. The main button returns to the lesson's run.");
-        return JudgementView { state: None, words };
+        return JudgementView::remark(words);
+    }
+    if !open.has_demo() && attempt.is_partly_done(session.run().present()) {
+        return JudgementView::remark(tr!("Partly done. Go on, or let the main button do the rest."));
     }
     let (state, words) = match (attempt.page(), attempt.standing(session.run().present())) {
         (Page::Question, _) => {
             let words = open.said().as_deref().map(strings::said).unwrap_or_default();
-            return JudgementView { state: None, words };
+            return JudgementView::new(None, words);
         }
         // The student has done by hand what the button would do.
         (Page::Card(page), Some(Standing::Met(_)))
-            if !attempt.is_only_text()
+            if attempt.met_at().is_some()
+                && !attempt.is_only_text()
                 && attempt.lesson.guide.cards[page].select.is_none()
                 && !session.player.is_playing() =>
         {
@@ -439,16 +457,14 @@ fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> Judgem
             match parts.iter().filter(|part| part.state == TaskState::Done).count() {
                 0 => (TaskState::Open, ""),
                 done => {
-                    return JudgementView {
-                        state: Some(TaskState::Open),
-                        words: tr!("{done} of {count} done.", count = parts.len()),
-                    };
+                    let words = tr!("{done} of {count} done.", count = parts.len());
+                    return JudgementView::new(Some(TaskState::Open), words);
                 }
             }
         }
         _ => return JudgementView::default(),
     };
-    JudgementView { state: Some(state), words: words.to_owned() }
+    JudgementView::new(Some(state), words.to_owned())
 }
 
 fn question(open: &OpenLesson, session: &PageSession) -> QuestionView {

@@ -46,9 +46,6 @@ impl PageSession {
         if self.run().is_recording() {
             return self.live.send(msg, &mut self.outbox).map_err(str::to_owned);
         }
-        if self.shows_lesson() && self.course.play_page_for(&commands(msg, self.world()), &mut self.player) {
-            return Ok(());
-        }
         if self.run().is_by_hand() {
             self.change_by_hand(msg);
             return Ok(());
@@ -112,7 +109,7 @@ impl PageSession {
         events: &mut Vec<Event>,
     ) -> Result<Vec<Command>, String> {
         if !self.screen().is_free_run() || !matches!(msg, ClusterMsg::Request { .. }) {
-            return Ok(commands(msg, draft.present().world()));
+            return Ok(self.course.commands_for(commands(msg, draft.present().world()), self.run()));
         }
         visitor_requests::cancel_retries(draft);
         if let Some(at) = visitor_requests::end_of_race(draft.present().world()) {

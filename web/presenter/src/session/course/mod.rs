@@ -257,9 +257,20 @@ impl Course {
         self.open.as_mut()?.selection.take()
     }
 
-    /// Lets the student's action count as the main button, if that would begin with it. Returns whether it does.
-    pub(super) fn play_page_for(&mut self, action: &[Command], player: &mut Player) -> bool {
-        self.lesson_of_mut(&player.run).is_some_and(|open| open.play_page_for(action, player))
+    /// Returns the commands for a student's action. If it makes a step of the card, that is the step's own command,
+    /// which may name what no control can choose, such as the client.
+    pub(super) fn commands_for(&self, action: Vec<Command>, run: &ActiveRun) -> Vec<Command> {
+        let step = self.lesson_of(run).and_then(|open| open.step_for(&action, run.present()));
+        step.map_or(action, |step| vec![step])
+    }
+
+    /// Lets a card play on or wait after the student's action. A move by hand pauses at its own end.
+    pub(super) fn follow_action(&mut self, player: &mut Player) {
+        if !player.run.is_by_hand()
+            && let Some(open) = self.lesson_of_mut(&player.run)
+        {
+            open.follow_action(player);
+        }
     }
 
     /// Lets the student's selection count as the main button, if that would make it.
@@ -440,6 +451,8 @@ impl Course {
         let name = self.name(unit, own_file);
         let progress = name.as_ref().map(|name| self.syllabus.progress_in(name)).unwrap_or_default();
         let mut attempt = Attempt::new(lesson, progress);
+        // A teacher's card may leave the choice of a server to the student.
+        attempt.needs_own_steps = unit != Unit::Own;
         // "Show everything" carries over between the lessons of the course, but not to or from a teacher's own lesson.
         attempt.state.shows_everything = unit != Unit::Own
             && self

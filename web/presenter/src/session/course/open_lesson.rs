@@ -10,7 +10,7 @@ use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Command, Setup, World};
 use mini_raft_core::timeline::Timeline;
 use mini_raft_course::answer::{AnswerPart, is_same_answer};
-use mini_raft_course::attempt::{Action, Attempt, Demo, NewRun, Page};
+use mini_raft_course::attempt::{Action, Attempt, Demo, NewRun, Page, Rest, end_of_requests};
 use mini_raft_course::decision::{Case, Consequence};
 use mini_raft_course::parts::Parts;
 use mini_raft_course::progress::LessonProgress;
@@ -182,6 +182,10 @@ impl OpenLesson {
 
     /// Goes on after a page was played to its end: selects what it is about, or else turns it.
     pub(super) fn lead_on(&mut self, player: &mut Player) {
+        // The student may want to try another request.
+        if self.invites_requests() {
+            return;
+        }
         if matches!(self.attempt.page(), Page::Card(_) | Page::Question) && !self.select(player) {
             self.go_to(self.attempt.position() + 1, player);
         }
@@ -365,34 +369,40 @@ impl OpenLesson {
         self.go_to(self.attempt.position(), player);
     }
 
-    /// Goes on with a demonstration that the student has paused, or else begins one.
+    /// Goes on with a demonstration that the student has paused, or with what is left after the student's actions.
+    /// Otherwise it plays the page from its beginning.
     pub(super) fn play_page(&mut self, player: &mut Player) {
-        if self.demo_to_continue(&player.run).is_some() {
+        if self.demo.as_ref().is_some_and(|demo| demo.can_go_on_at(player.run.now())) {
             player.set_playing(true);
+        } else if player.run.later_steps().is_empty()
+            && let Some(rest) = self.attempt.rest(player.run.present())
+        {
+            self.play(rest, player);
         } else {
             self.demonstrate(player);
         }
     }
 
-    /// Plays the page if the student's action is the first step that the main button would play, and returns whether
-    /// it is. Of several steps at one moment, each counts as the first.
-    pub(super) fn play_page_for(&mut self, action: &[Command], player: &mut Player) -> bool {
-        if self.attempt.action(player.run.present()) != Action::Demonstrate {
-            return false;
+    /// Returns the step of the page that this action makes, if that step is still left.
+    pub(super) fn step_for(&self, action: &[Command], run: &Run) -> Option<Command> {
+        let mut left = self.attempt.steps_left(run)?.into_iter().map(|step| step.command);
+        left.find(|step| is_same_action(action, step, run.world()))
+    }
+
+    /// Plays on after the student's action, if the page has no other one to wait for: to the end of the page after its
+    /// last step, and to the answer after a request that it invites.
+    pub(super) fn follow_action(&mut self, player: &mut Player) {
+        let run = player.run.present();
+        let is_request = matches!(run.journal().last(), Some((_, Command::Request { .. })));
+        if is_request && self.invites_requests() {
+            self.play(Rest { steps: Vec::new(), until: end_of_requests(run) }, player);
+            return;
         }
-        let steps = match self.demo_to_continue(&player.run) {
-            Some(demo) => demo.steps_left(),
-            None => self.attempt.steps_to_demonstrate(),
-        };
-        let Some(at) = steps.first().map(|step| step.at) else { return false };
-        let mut first_steps = steps.iter().take_while(|step| step.at == at);
-        if !first_steps.any(|step| is_same_action(action, &step.command, player.run.world())) {
-            return false;
+        match self.attempt.rest(run) {
+            Some(rest) if rest.steps.is_empty() => self.play(rest, player),
+            Some(_) => player.set_playing(false),
+            None => {}
         }
-        self.play_page(player);
-        // The student expects the effect at once, and would otherwise act again.
-        player.go_to(at.max(player.run.now()));
-        true
     }
 
     /// Whether the student has changed the run that this page describes, so that the main button must leave it.
@@ -401,12 +411,19 @@ impl OpenLesson {
         // Cards without conditions go on with whatever the student has done.
         let has_script = attempt.lesson.guide.cards.iter().any(|page| page.when.is_some());
         let is_done_by_hand = attempt.met_at().is_some() && !attempt.is_only_text();
-        matches!(attempt.page(), Page::Card(_) | Page::Answer)
+        let describes_run = match attempt.page() {
+            Page::Card(_) | Page::Answer => true,
+            Page::Question => attempt.action(run.present()) == Action::Demonstrate,
+            Page::Task(_) | Page::Idea => false,
+        };
+        describes_run
             && self.owns(run)
+            && run.is_touched
             && has_script
             && !is_done_by_hand
             && !attempt.state.shows_consequence
             && attempt.is_off_script(run.timeline().journal())
+            && !self.has_only_invited_actions(run)
     }
 
     /// Does what the current page asks for, at the times that the lesson gives. If the student has changed the run, or
@@ -451,8 +468,32 @@ impl OpenLesson {
         LessonBookmark { unit: self.unit, own_file: self.own_file.clone(), state: self.attempt.state.clone() }
     }
 
-    fn demo_to_continue(&self, run: &ActiveRun) -> Option<&Demo> {
-        self.demo.as_ref().filter(|demo| demo.can_go_on_at(run.now()))
+    fn play(&mut self, rest: Rest, player: &mut Player) {
+        self.demo = Some(Demo::new(player.run.present(), rest.steps, rest.until));
+        player.set_playing(true);
+    }
+
+    /// Whether the page is a card with nothing to play, which offers the form so that the student tries it.
+    fn invites_requests(&self) -> bool {
+        self.attempt.is_only_text() && self.is_about_form()
+    }
+
+    /// Whether the student has done only what the page asks for or invites, also after the moment on the screen.
+    fn has_only_invited_actions(&self, run: &ActiveRun) -> bool {
+        let journal = run.timeline().journal();
+        if self.invites_requests() {
+            let Some(actions) = self.attempt.actions_on_page(journal) else { return false };
+            return actions.iter().all(|(_, action)| matches!(action, Command::Request { .. }));
+        }
+        // Any other action would have ended the demonstration. This saves a trial in each of its frames.
+        if self.demo.is_some() {
+            return true;
+        }
+        let mut latest = run.present().clone();
+        if let Some((at, _)) = journal[run.later_steps()].last() {
+            latest.run_until(*at, &mut Vec::new());
+        }
+        self.attempt.rest(&latest).is_some()
     }
 
     fn turn_to(&mut self, position: usize) {

@@ -5,6 +5,7 @@ use std::mem::discriminant;
 
 use mini_raft_core::sim::command::MessageFilter;
 use mini_raft_core::sim::{Command, Endpoint, Event, Target, World};
+use mini_raft_course::attempt::cuts;
 
 /// Whether the commands of an action do in this world what the step would do.
 pub(super) fn is_same_action(action: &[Command], step: &Command, world: &World) -> bool {
@@ -38,10 +39,6 @@ fn try_out(commands: &[Command], world: &World) -> Option<(World, Vec<Event>)> {
         world.command(command, &mut events).ok()?;
     }
     Some((world, events))
-}
-
-fn cuts(world: &World) -> Vec<bool> {
-    world.network().links().map(|(_, _, link)| link.cut).collect()
 }
 
 fn filter_of(command: &Command) -> Option<&MessageFilter> {

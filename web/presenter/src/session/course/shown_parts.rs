@@ -36,17 +36,14 @@ impl Highlight {
 impl Course {
     /// Whether the page has the form for requests. A lesson has it where it explains the form, and in tasks that need it.
     pub fn offers_form(&self) -> bool {
-        const OF_FORM: [Part; 5] =
-            [Part::Requests, Part::Reads, Part::Appends, Part::OtherOperations, Part::RequestOptions];
         let (Some(open), Some(known)) = (self.open(), self.parts()) else { return true };
-        let page = open.attempt.page();
-        let needed =
-            if matches!(page, Page::Task(_)) { open.attempt.needed_actions() } else { Parts::default() };
-        let used = needed.union(open.attempt.introduced_by(page));
-        // A teacher's text may ask for a request that the solution does not send.
-        let may_send = open.unit == Unit::Own && matches!(page, Page::Card(_) | Page::Task(_));
-        known.has(Part::Laboratory)
-            || (known.has(Part::Requests) && (may_send || OF_FORM.iter().any(|part| used.has(*part))))
+        known.has(Part::Laboratory) || (known.has(Part::Requests) && open.is_about_form())
+    }
+
+    /// Whether a step of the current card slows a clock down, which a server's menu does not usually offer.
+    pub(in crate::session) fn needs_slow_clock(&self, run: &ActiveRun) -> bool {
+        let steps = self.lesson_of(run).and_then(|open| open.attempt.steps_left(run.present()));
+        steps.iter().flatten().any(|step| matches!(step.command, Command::Clock { rate, .. } if rate < 1.0))
     }
 
     /// The key and the value that the lesson stores next, if its page has the form. The form begins with them.
@@ -138,6 +135,21 @@ impl Course {
     pub(crate) fn tells_present(&self, run: &ActiveRun) -> bool {
         let is_task = self.open().is_some_and(|open| matches!(open.attempt.page(), Page::Task(_)));
         self.describes_present(run) && !is_task
+    }
+}
+
+impl OpenLesson {
+    /// Whether the current page explains a part of the form, or may need it.
+    pub(super) fn is_about_form(&self) -> bool {
+        const OF_FORM: [Part; 5] =
+            [Part::Requests, Part::Reads, Part::Appends, Part::OtherOperations, Part::RequestOptions];
+        let page = self.attempt.page();
+        let needed =
+            if matches!(page, Page::Task(_)) { self.attempt.needed_actions() } else { Parts::default() };
+        let used = needed.union(self.attempt.introduced_by(page));
+        // A teacher's text may ask for a request that the solution does not send.
+        let may_send = self.unit == Unit::Own && matches!(page, Page::Card(_) | Page::Task(_));
+        may_send || OF_FORM.iter().any(|part| used.has(*part))
     }
 }
 

@@ -7,6 +7,7 @@ mod parts;
 #[cfg(test)]
 mod tests;
 
+use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::{Part, Parts};
 
 use super::PageSession;
@@ -32,6 +33,8 @@ pub struct Screen {
     pub(crate) are_experiments_open: bool,
     /// Whether the run is like Figure 7, whose point is to see all logs whole, and the repair of each.
     pub(crate) is_figure: bool,
+    /// Whether the card shows a task of a lesson.
+    pub(crate) is_task: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -211,6 +214,7 @@ impl Screen {
                     && ((!is_learn && !is_embedded)
                         || has_all_panels
                         || self.is_on_projector
+                        || self.is_task
                         || self.is_lecture())
             }
             // A lecture has this button in its bar.
@@ -263,6 +267,7 @@ impl PageSession {
                 .disks
                 .values()
                 .any(|disk| disk.log.len() > GIVEN_ENTRIES_MAX),
+            is_task: self.course.open().is_some_and(|open| matches!(open.attempt.page(), Page::Task(_))),
             are_experiments_open: self.wants_experiments.unwrap_or(!is_on_projector),
         }
     }

@@ -1,8 +1,7 @@
-//! In a lesson, the picture takes the student's actions and answers.
+//! In a lesson, the picture takes the student's answers, and actions that no card asks for.
 
 use mini_raft_core::lesson::{Mark, Question};
-use mini_raft_core::scenario::Step;
-use mini_raft_core::sim::{Endpoint, Event, Target};
+use mini_raft_core::sim::Event;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::{Action, Attempt};
 
@@ -13,25 +12,28 @@ use crate::panels::lesson::picture_choices::{choose, picture_choices};
 use crate::panels::lesson::view::{LessonView, lesson_view};
 use crate::test_support::random_runs::set;
 
-fn attempt(session: &PageSession) -> &Attempt {
+pub(super) fn attempt(session: &PageSession) -> &Attempt {
     &session.course.open().expect("a lesson is open").attempt
 }
 
-fn card(session: &PageSession) -> LessonView {
+pub(super) fn card(session: &PageSession) -> LessonView {
     lesson_view(session).expect("a lesson is open")
 }
 
-fn says_changed(session: &PageSession) -> bool {
+pub(super) fn says_changed(session: &PageSession) -> bool {
     card(session).state.words.contains("changed the run")
 }
 
-fn turn_to(session: &mut PageSession, (lesson, position): (usize, usize)) {
+pub(super) fn turn_to(session: &mut PageSession, (lesson, position): (usize, usize)) {
     session.update(CourseMsg::Open(Unit::Lesson(lesson)));
     session.update(CourseMsg::GoTo(position));
 }
 
 /// Returns the lesson and the position of each page of the course that is wanted.
-fn pages(session: &mut PageSession, is_wanted: impl Fn(&PageSession) -> bool) -> Vec<(usize, usize)> {
+pub(super) fn pages(
+    session: &mut PageSession,
+    is_wanted: impl Fn(&PageSession) -> bool,
+) -> Vec<(usize, usize)> {
     let mut found = Vec::new();
     for lesson in 0..session.course.syllabus.lessons().len() {
         turn_to(session, (lesson, 0));
@@ -46,124 +48,11 @@ fn pages(session: &mut PageSession, is_wanted: impl Fn(&PageSession) -> bool) ->
     found
 }
 
-/// The steps with which the main button begins.
-fn first_steps(session: &PageSession) -> Vec<Step> {
-    if attempt(session).action(session.run().present()) != Action::Demonstrate {
-        return Vec::new();
-    }
-    let mut steps = attempt(session).steps_to_demonstrate();
-    let first = steps.first().map(|step| step.at);
-    steps.retain(|step| Some(step.at) == first);
-    steps
-}
-
-/// Returns the ways in which a student can make this step, each as its clicks or keys.
-fn ways_to_make(step: &Command, session: &PageSession) -> Vec<Vec<Msg>> {
-    let world = session.world();
-    let id = |target: &Target| world.find(*target).expect("the server exists").0;
-    let is_cut = |one, other| world.network().is_cut(NodeId(one), NodeId(other));
-    let nodes = 0..world.machines().len() as u32;
-    let mut ways: Vec<Vec<ClusterMsg>> = Vec::new();
-    match step {
-        Command::Crash { node } => ways.push(vec![ClusterMsg::Crash(id(node))]),
-        Command::Restart { node } => ways.push(vec![ClusterMsg::Restart(id(node))]),
-        Command::Timeout { node } => ways.push(vec![ClusterMsg::TimeOut(id(node))]),
-        Command::Snapshot { node } => ways.push(vec![ClusterMsg::TakeSnapshot(id(node))]),
-        Command::Wipe { node } => ways.push(vec![ClusterMsg::WipeDisk(id(node))]),
-        Command::Clock { node, rate } => ways.push(vec![ClusterMsg::Clock { node: id(node), rate: *rate }]),
-        Command::Members { add, remove, .. } => {
-            let change = if add.is_empty() { MemberChange::Remove } else { MemberChange::Add };
-            ways.push(
-                add.iter().chain(remove).map(|node| ClusterMsg::Member { node: id(node), change }).collect(),
-            );
-        }
-        Command::Cut { from, to, both: true } => ways.push(vec![ClusterMsg::CutBoth(id(to), id(from))]),
-        Command::Heal { link: Some(link) } => {
-            ways.push(vec![ClusterMsg::HealBoth(id(&link.to), id(&link.from))])
-        }
-        Command::Heal { link: None } => {
-            ways.push(vec![ClusterMsg::HealAll]);
-            let cut = world.network().links().filter(|(from, to, link)| from < to && link.cut);
-            ways.push(cut.map(|(from, to, _)| ClusterMsg::HealBoth(from.0, to.0)).collect());
-        }
-        Command::Partition { groups } => {
-            let smallest = groups.iter().min_by_key(|group| group.len()).expect("it has groups");
-            let side: Vec<u32> = smallest.iter().map(id).collect();
-            if let [node] = side[..] {
-                ways.push(vec![ClusterMsg::Isolate(node)]);
-                let others = nodes.clone().filter(|other| *other != node && !is_cut(node, *other));
-                ways.push(others.map(|other| ClusterMsg::CutBoth(node, other)).collect());
-            }
-            ways.push(vec![ClusterMsg::Partition(side)]);
-        }
-        Command::Request { op, to, .. } => {
-            ways.push(vec![ClusterMsg::Request { op: op.clone(), to: Some(id(to)), once: false }]);
-            if world.leader() == Some(NodeId(id(to))) {
-                ways.push(vec![ClusterMsg::Request { op: op.clone(), to: None, once: false }]);
-            }
-        }
-        Command::Duplicate(filter) | Command::Delay { filter, .. } => {
-            let to = filter.to.map(|to| Endpoint::Node(NodeId(id(&to))));
-            let mut flights = world.flights().filter(|flight| Some(flight.payload.kind()) == filter.kind);
-            let message = flights.find(|flight| Some(&flight.to) == to.as_ref()).expect("it is under way").id;
-            let is_delay = matches!(step, Command::Delay { .. });
-            ways.push(vec![if is_delay {
-                ClusterMsg::Delay { message, ms: 50 }
-            } else {
-                ClusterMsg::Duplicate(message)
-            }]);
-        }
-        _ => panic!("add the student's way to make this step: {step:?}"),
-    }
-
-    let mut keys = Vec::new();
-    for node in nodes {
-        for item in session.menu_of(node).expect("it has a menu").items {
-            if item.enabled && session.screen().parts.has(item.part()) && ways.contains(&vec![item.msg]) {
-                keys.push(vec![Msg::MenuKey { key: item.key, focused: Some(node) }]);
-            }
-        }
-    }
-    ways.into_iter().map(|way| way.into_iter().map(Msg::from).collect()).chain(keys).collect()
-}
-
 /// Plays to the end of the page, and returns all that tells where the student is then.
 fn outcome(session: &mut PageSession) -> (LessonView, Micros, Option<Event>, Vec<(Micros, Command)>) {
     play_until(session, "the end of the page", |session| !session.player.is_playing());
     let journal = session.run().timeline().journal().to_vec();
     (card(session), session.now(), session.past().events.back().cloned(), journal)
-}
-
-#[test]
-fn each_way_to_make_the_first_step_of_a_page_counts_as_its_button() {
-    let mut session = session();
-    for page in pages(&mut session, |session| !first_steps(session).is_empty()) {
-        turn_to(&mut session, page);
-        let mut ways = Vec::new();
-        for step in first_steps(&session) {
-            // A step may need another one of its moment first, as a wipe needs a crash.
-            if session.world().clone().command(&step.command, &mut Vec::new()).is_ok() {
-                ways.extend(ways_to_make(&step.command, &session));
-            }
-        }
-        assert!(!ways.is_empty(), "{page:?}");
-        session.update(CourseMsg::Proceed);
-        let expected = outcome(&mut session);
-        assert!(!says_changed(&session), "{page:?}");
-
-        for way in ways {
-            turn_to(&mut session, page);
-            let steps_before = session.run().timeline().journal().len();
-            for msg in way.clone() {
-                assert!(!session.player.is_playing(), "{page:?}: only the last of {way:?} counts");
-                session.update(msg);
-            }
-            assert!(session.player.is_playing() && !session.run().is_touched, "{page:?}: {way:?}");
-            session.advance(0.0, || false);
-            assert!(session.run().timeline().journal().len() > steps_before, "{page:?}: {way:?} waits");
-            assert_eq!(outcome(&mut session), expected, "{page:?}: {way:?}");
-        }
-    }
 }
 
 #[test]
@@ -177,7 +66,9 @@ fn after_any_other_action_the_card_says_so_and_its_button_returns_to_the_lessons
         let expected = outcome(&mut session);
 
         turn_to(&mut session, page);
-        session.update(set("lake", "Garda"));
+        // A card with the form invites requests.
+        let other = if session.course.offers_form() { ClusterMsg::Crash(1) } else { set("lake", "Garda") };
+        session.update(other);
         assert!(says_changed(&session) && !session.player.is_playing(), "{page:?}");
         session.update(BranchMsg::Undo);
         assert!(!says_changed(&session), "{page:?}");
@@ -188,46 +79,9 @@ fn after_any_other_action_the_card_says_so_and_its_button_returns_to_the_lessons
     }
 }
 
-/// Returns a tab at the first page that begins with a crash and then goes on, and the server that crashes.
+/// Returns a tab at a page that begins with a crash and then goes on, and the server that crashes.
 fn before_a_crash() -> (Tab, u32) {
-    let mut tab = Tab::at("#lesson=0");
-    let crashed = |session: &PageSession| match &first_steps(session)[..] {
-        [Step { command: Command::Crash { node }, .. }] => session.world().find(*node).ok(),
-        _ => None,
-    };
-    let has_more = |session: &PageSession| {
-        session.world().machines().len() > 1 && attempt(session).steps_to_demonstrate().len() > 1
-    };
-    let (lesson, position) =
-        pages(&mut session(), |session| crashed(session).is_some() && has_more(session))[0];
-    tab.send(CourseMsg::Open(Unit::Lesson(lesson)));
-    tab.send(CourseMsg::GoTo(position));
-    let node = crashed(&tab.session).expect("the page begins with a crash");
-    (tab, node.0)
-}
-
-#[test]
-fn undo_and_a_reload_do_not_lose_the_step_that_the_student_has_made() {
-    let (mut tab, _) = before_a_crash();
-    tab.send(CourseMsg::Proceed);
-    let expected = outcome(&mut tab.session);
-    let interruptions: [fn(&mut Tab); 3] = [
-        |tab| tab.send(BranchMsg::Undo),
-        Tab::reload,
-        |tab| {
-            tab.send(Msg::ShowCourse);
-            assert!(tab.back());
-        },
-    ];
-    for (case, interrupt) in interruptions.into_iter().enumerate() {
-        let (mut tab, node) = before_a_crash();
-        tab.send(ClusterMsg::Crash(node));
-        tab.session.advance(0.0, || false);
-        interrupt(&mut tab);
-        assert!(!says_changed(&tab.session), "case {case}");
-        tab.send(CourseMsg::Proceed);
-        assert_eq!(outcome(&mut tab.session), expected, "case {case}");
-    }
+    (Tab::at("#lesson=0.5"), 2)
 }
 
 #[test]
@@ -246,8 +100,8 @@ fn an_action_during_playback_pauses_and_the_button_returns_even_if_the_student_p
     let expected = outcome(&mut tab.session);
 
     let (mut tab, _) = before_a_crash();
-    tab.send(ClusterMsg::Crash(node));
-    tab.send(ClusterMsg::Restart(node));
+    tab.send(CourseMsg::Proceed);
+    tab.send(ClusterMsg::Crash(u32::from(node == 0)));
     assert!(says_changed(&tab.session) && !tab.session.player.is_playing());
     tab.send(PlaybackMsg::Play);
     tab.send(CourseMsg::Proceed);

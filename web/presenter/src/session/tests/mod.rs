@@ -4,6 +4,7 @@ mod answers;
 mod bookmarks;
 mod breakpoints;
 mod by_hand;
+mod card_actions;
 mod causes;
 mod counterexamples;
 mod course;

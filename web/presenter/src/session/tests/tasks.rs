@@ -142,6 +142,31 @@ fn a_lost_task_pauses_once_where_it_was_lost() {
 }
 
 #[test]
+fn after_start_over_in_a_solved_task_the_main_button_plays_the_run() {
+    let mut session = half_done();
+    finish(&mut session);
+    let button = |session: &PageSession| lesson_view(session).expect("a lesson is open").button.name;
+    assert_eq!(button(&session), "Next");
+    session.update(CourseMsg::StartOver);
+    assert_eq!(button(&session), "Play the run");
+    session.update(CourseMsg::Proceed);
+    assert!(session.player.is_playing());
+    assert_eq!((session.page(), session.progress().solved), (Some(Page::Task(0)), vec![0]));
+}
+
+#[test]
+fn a_task_has_undo_which_brings_the_attempt_back_after_show_me() {
+    let mut session = half_done();
+    let attempt = work(&session);
+    session.update(CourseMsg::Show);
+    play_until(&mut session, "the solution", |session| !session.player.is_playing());
+    assert!(session.screen().has(Feature::Undo));
+    session.update(crate::msg::BranchMsg::Undo);
+    assert_eq!(work(&session), attempt);
+    finish(&mut session);
+}
+
+#[test]
 fn a_lost_task_says_so_although_it_was_solved_before() {
     let state = |session: &PageSession| {
         lesson_view(session).expect("a lesson is open").state.state.map_or("", |it| it.name())
