@@ -66,8 +66,10 @@ fn after_any_other_action_the_card_says_so_and_its_button_returns_to_the_lessons
         let expected = outcome(&mut session);
 
         turn_to(&mut session, page);
-        // A card with the form invites requests.
-        let other = if session.course.offers_form() { ClusterMsg::Crash(1) } else { set("lake", "Garda") };
+        // A card that only has text may invite requests.
+        let is_down = session.world().machines()[0].status() == Status::Crashed;
+        let power = if is_down { ClusterMsg::Restart(0) } else { ClusterMsg::Crash(0) };
+        let other = if attempt(&session).is_only_text() { power } else { set("lake", "Garda") };
         session.update(other);
         assert!(says_changed(&session) && !session.player.is_playing(), "{page:?}");
         session.update(BranchMsg::Undo);
