@@ -50,7 +50,7 @@ for (const colorScheme of ["light", "dark"]) {
   });
 }
 
-pageTest("Every tab passes the accessibility checks on a phone", { ...PHONE, ...AFTER_COMMIT }, async ({ page }) => {
+pageTest("Every tab passes the accessibility checks on a phone", { ...PHONE, fragment: "#s=default&t=3000000" }, async ({ page }) => {
   for (const tab of ["Data", "Dashboard", "Network", "Events", "Diagram"]) {
     await page.getByRole("tab", { name: tab, exact: true }).tap();
     await assertAccessible(page, tab);

@@ -77,7 +77,7 @@ pageTest("A leader can be crashed and restarted, and a request sent, by touch", 
   await leader(page, { term: first.term + 1, not: [first.name] });
   await page.locator(`[data-node="${first.name}"]`).tap();
   await page.getByRole("button", { name: "Restart", exact: true }).tap();
-  await page.getByRole("tab", { name: "Data", exact: true }).tap();
+  await page.getByRole("tab", { name: "Network", exact: true }).tap();
   await send(page, "Set", { key: "by", value: "touch" });
   await holds(page, "by", "touch");
   await page.locator("[data-log]").filter({ hasText: "by" }).first().waitFor();

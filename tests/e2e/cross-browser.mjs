@@ -89,9 +89,9 @@ async function goesBackInTime(page) {
 /** Opens each popover, and closes it with its button: on some phones, a tap elsewhere does not close it. */
 async function closesLists(page) {
   const lists = await page.run(() => [...document.querySelectorAll("[popover]")].map(({ id }) => id));
-  assert.equal(lists.length, 6);
+  assert.equal(lists.length, 5);
   for (const id of lists) {
-    if (["branches", "legend"].includes(id)) await page.click(".tools-open");
+    if (id === "branches") await page.click(".tools-open");
     await page.click(`[popovertarget="${id}"]`);
     const { end, used } = await page.until(`${id} is open`, (id) => {
       const bottom = (element) => element.getBoundingClientRect().bottom;

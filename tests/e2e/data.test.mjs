@@ -66,8 +66,7 @@ pageTest("The legend explains a crown and a pile only while the logs show one", 
   const marks = async () => ({ crown: await shows(".log-row .entry[data-noop]"), pile: await shows(".log-row > .pile") });
   const legend = async () => ({ crown: await shows('.log-legend [data-key="no-op"]'), pile: await shows('.log-legend [data-key="fold"]') });
   await openRun(page, KEYS);
-  await goTo(page, 590);
-  assert.ok(await shows(".fold > .entry[data-noop]"), "the no-op is folded alone");
+  assert.ok(await shows(".entry[data-term-only][data-noop] > span"), "the no-op has shrunk, and keeps its crown");
   assert.deepEqual(await legend(), await marks());
 
   await openPage("#s=default&t=3000000");
@@ -100,6 +99,17 @@ pageTest("Of many keys, the last ones are shown, and each value has one element"
   await page.getByRole("button", { name: "More keys" }).click();
   assert.deepEqual(await shown(), keys);
   assert.deepEqual(await names(), expected);
+  await page.getByRole("button", { name: "Fewer keys" }).click();
   await page.getByRole("tab", { name: "Data" }).click();
   assert.deepEqual(await names(), expected);
+});
+
+pageTest("The tab Data appears only if the table lacks a key, or is absent", { viewport: LAPTOP }, async ({ page, openPage }) => {
+  const tab = page.getByRole("tab", { name: "Data" });
+  await openRun(page, [..."abcd"]);
+  await tab.waitFor();
+  await goTo(page, 490);
+  await tab.waitFor({ state: "hidden" });
+  await openPage("#s=paper_figure8_d&view=laboratory");
+  await tab.waitFor();
 });

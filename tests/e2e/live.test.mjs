@@ -231,6 +231,8 @@ liveTest("The dashboard counts the writes of other clients, and the tab Data sho
   await page.getByRole("tab", { name: "Dashboard" }).click();
   await page.getByText(/30 in \d+ s, from all clients/).waitFor();
   await page.getByText("Avg latency, this tab").waitFor();
+  // The tab appears once the table below the logs lacks a key.
+  for (const key of ["a", "b", "c", "d"]) await fetch(`${urls[name]}/v1/kv/${key}`, { method: "PUT", body: "1" });
   await page.getByRole("tab", { name: "Data" }).click();
   const value = page.locator(`.state-table [data-kv="${name}:port"] span`);
   assert.ok(await value.evaluate((cell) => cell.scrollWidth <= cell.clientWidth && cell.scrollHeight <= cell.clientHeight + 1));

@@ -42,7 +42,7 @@ use crate::state::{
     Dialogs, Dispatcher, LanguageChoice, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress,
     remembered_view, set_root_attribute, use_dialogs, use_dispatcher, use_run, use_shared,
 };
-use crate::ui::{For, MoreBelow};
+use crate::ui::{For, MoreBelow, watch_size};
 use crate::{frame_loop, keyboard};
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the
@@ -142,6 +142,8 @@ fn Page(news: RwSignal<String>) -> impl IntoView {
 
 /// From this number of servers on, a phone gives the stage more height.
 const MANY_SERVERS: usize = 8;
+/// The width of `.zoom-ruler` on a laptop.
+const ZOOM_RULER_PX: f64 = 100.0;
 
 /// All panels. Screen readers announce each new text in `news`.
 #[component]
@@ -158,6 +160,8 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     let drawers = Drawers::default();
     // The bar grows with *More*, and the style sheet pins a strip above it.
     let foot_height = RwSignal::new(0.0);
+    // A hidden frame measures 0.
+    let measure_zoom = move |width_px: f64, _| shared.zoom.set((width_px / ZOOM_RULER_PX).max(1.0));
     view! {
         <div
             class="page"
@@ -180,6 +184,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             <Run/>
             <Bar drawers height=foot_height/>
             <MoreBelow/>
+            <i class="zoom-ruler" use:watch_size=measure_zoom></i>
             <Author/>
             <Compare/>
             <Ending/>

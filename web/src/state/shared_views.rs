@@ -71,6 +71,10 @@ pub struct SharedViews {
     pub has_more_data: Memo<bool>,
     /// Whether the table of data stands below the logs, without a click.
     pub has_data_table: Memo<bool>,
+    /// Whether that table has room for all keys.
+    pub shows_all_keys: RwSignal<bool>,
+    /// How much larger menus and panels are in this window than on a laptop: `--px` of `style/tokens.css`.
+    pub zoom: RwSignal<f64>,
 }
 
 /// The current scenario, and the names of all scenarios.
@@ -139,6 +143,8 @@ impl SharedViews {
             has_more_data: run
                 .view(Refresh::Event, move |session| parts.get().has(Part::Data) && hides_data(session)),
             has_data_table: run.steady_view(has_table),
+            shows_all_keys: RwSignal::new(false),
+            zoom: RwSignal::new(1.0),
             screen,
             parts,
             faq_entry: run.steady_view(PageSession::faq_entry),

@@ -33,7 +33,12 @@ const DIGITS_PX: f64 = 7.0;
 /// state, arrows are messages, and bars are the calls of clients.
 #[component]
 pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
-    let DiagramState { view, layout, size, hover, .. } = state;
+    let DiagramState { view, layout, size, scale, hover, .. } = state;
+    let view_box = move || {
+        let (width, height) = size.get();
+        let scale = scale.get();
+        (scale > 1.0).then(|| format!("0 0 {:.1} {:.1}", width / scale, height / scale))
+    };
     let highlighted = Memo::new(move |_| view.read().highlighted());
     let now_line = move || {
         let layout = layout.read();
@@ -44,6 +49,7 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
     view! {
         <svg
             class="diagram-sheet"
+            viewBox=view_box
             lang="en"
             tabindex="0"
             role="group"

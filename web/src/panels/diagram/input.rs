@@ -37,7 +37,7 @@ impl DiagramState {
     pub(super) fn turn_wheel(self, event: &WheelEvent) {
         let Some(turn) = wheel_turn(event) else { return };
         if turn.is_pinch {
-            let part = self.part_at(position_in_handler(event).y);
+            let part = self.part_at(self.position(event).y);
             // After zooming, the pointer is over something else.
             self.hover.set(None);
             self.zoom(turn.zoom, Some(part));
@@ -69,14 +69,14 @@ impl DiagramState {
             pointer.has_dragged = true;
             let top = handler_of(event).get_bounding_client_rect().top();
             let follows_present = false;
-            self.zoom_from(factor, self.part_at(middle - top), span, follows_present);
+            self.zoom_from(factor, self.part_at((middle - top) / self.scale.get()), span, follows_present);
         } else if let Some((from, end_us)) = pointer.pressed {
             let to = on_screen(event);
             let right = to.x - from.x;
             let down = to.y - from.y;
             pointer.has_dragged |= right.abs() + down.abs() > DRAG_PX;
             if pointer.has_dragged {
-                self.show_until(end_us as f64 - down * self.layout.read().us_of_px());
+                self.show_until(end_us as f64 - down / self.scale.get() * self.layout.read().us_of_px());
             }
         } else {
             self.hover.set(self.under(event));
@@ -191,6 +191,12 @@ impl DiagramState {
     }
 
     fn under(self, event: &MouseEvent) -> Option<Hit> {
-        hit(&self.view.read(), &self.layout.read(), position_in_handler(event))
+        hit(&self.view.read(), &self.layout.read(), self.position(event))
+    }
+
+    /// Returns the pointer's position in the units of the layout.
+    fn position(self, event: &MouseEvent) -> Point {
+        let Point { x, y } = position_in_handler(event);
+        Point { x: x / self.scale.get(), y: y / self.scale.get() }
     }
 }

@@ -39,14 +39,15 @@ fn OfRun() -> impl IntoView {
 #[component]
 fn Panel(#[prop(into)] view: Signal<DiagramView>) -> impl IntoView {
     let size = RwSignal::new(UNMEASURED_PX);
+    let scale = use_shared().zoom;
     let layout = Memo::new(move |_| {
         let (width, height) = size.get();
-        DiagramLayout::new(&view.read(), width, height)
+        DiagramLayout::new(&view.read(), width / scale.get(), height / scale.get())
     });
     let hover = RwSignal::new(None);
     let pointer = StoredValue::new(PointerState::default());
     let dispatcher = use_dispatcher();
-    let state = DiagramState { view, layout, size, hover, pointer, dispatcher };
+    let state = DiagramState { view, layout, size, scale, hover, pointer, dispatcher };
     let text = Memo::new(move |_| {
         let view = view.read();
         let found = hover.get().or_else(|| selected(&view, &layout.read()));
@@ -86,6 +87,7 @@ fn PrintedPage(position: usize) -> impl IntoView {
         view,
         layout,
         size,
+        scale: RwSignal::new(1.0),
         hover,
         pointer: StoredValue::new(PointerState::default()),
         dispatcher: use_dispatcher(),
@@ -125,6 +127,8 @@ struct DiagramState {
     layout: Memo<DiagramLayout>,
     /// The width and the height of the drawing.
     size: RwSignal<(f64, f64)>,
+    /// The pixels for each unit of the layout. A large window enlarges the whole drawing, with its words.
+    scale: RwSignal<f64>,
     /// The item under the pointer.
     hover: RwSignal<Option<Hit>>,
     pointer: StoredValue<PointerState>,

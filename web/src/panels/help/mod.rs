@@ -1,5 +1,6 @@
-//! The help: an introduction, the theme, things to try, a legend, and the keyboard shortcuts.
+//! The help: a legend, an introduction, the theme, and the keyboard shortcuts.
 
+mod samples;
 #[cfg(test)]
 mod tests;
 
@@ -7,7 +8,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::i18n::Phrase;
 use mini_raft_presenter::msg::Msg;
-use mini_raft_presenter::panels::help::strings::{ABOUT, BASIC_LEGEND, KEYS, LEGEND, TRY};
+use mini_raft_presenter::panels::help::strings::{ABOUT, BASIC_LEGEND, KEYS, LEGEND, Sample};
 use mini_raft_presenter::t;
 
 use crate::browser::repository;
@@ -26,6 +27,8 @@ fn Contents() -> impl IntoView {
     let laboratory_legend = if is_laboratory { LEGEND } else { &[] };
     view! {
         <div class="help-scroll" tabindex="0" data-scrolls="">
+            <h3>{t!("What you see")}</h3>
+            <ul class="help-legend">{BASIC_LEGEND.iter().chain(laboratory_legend).map(legend_item).collect_view()}</ul>
             <p>{ABOUT.get()}</p>
             <p class="files">
                 <FaqButton/>
@@ -33,12 +36,6 @@ fn Contents() -> impl IntoView {
             </p>
             {repository().as_deref().map(repository_links)}
             <Display/>
-            <Show when=move || is_laboratory>
-                <h3>{t!("Try this")}</h3>
-                <ol>{TRY.iter().map(|line| view! { <li>{sentence(line.get())}</li> }).collect_view()}</ol>
-            </Show>
-            <h3>{t!("What you see")}</h3>
-            <dl class="help-legend">{BASIC_LEGEND.iter().chain(laboratory_legend).map(legend_item).collect_view()}</dl>
             <details class="help-more" open=is_laboratory>
                 <summary>{t!("of the keyboard" => "Keys")}</summary>
                 <p>
@@ -80,8 +77,13 @@ fn repository_links(repository: &str) -> impl IntoView + use<> {
     }
 }
 
-fn legend_item((what, means): &(Phrase, Phrase)) -> impl IntoView + use<> {
-    view! { <dt>{sentence(what.get())}</dt><dd>{sentence(means.get())}</dd> }
+fn legend_item((sample, meaning): &(Sample, Phrase)) -> impl IntoView + use<> {
+    view! {
+        <li>
+            <div class="help-sample" translate="no" aria-hidden="true">{samples::draw(*sample)}</div>
+            <span>{sentence(meaning.get())}</span>
+        </li>
+    }
 }
 
 /// The theme and the projector, for which Play and Learn have no buttons in the top bar.

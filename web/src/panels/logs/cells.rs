@@ -44,7 +44,8 @@ pub(super) fn Cells(
         Key::Entry(_) => {
             let cell = Memo::new(move |_| cell_at(&cells.read(), column_of(key)?.first));
             let is_narrowed = Memo::new(move |_| column_of(key).is_some_and(|column| column.is_narrowed));
-            entry(cell, is_folded, is_narrowed)
+            let is_term_only = Memo::new(move |_| column_of(key).is_some_and(|column| column.is_term_only));
+            entry(cell, is_folded, is_narrowed, is_term_only)
         }
         Key::Fold(_) => {
             let column = Memo::new(move |_| column_of(key).unwrap_or_default());
@@ -57,7 +58,7 @@ pub(super) fn Cells(
 /// Returns the columns in which this log has entries.
 fn keyed_columns(row: &LogRow, fit: &Fit, before: &[(Key, Column)]) -> Vec<(Key, Column)> {
     let mut columns = fit.columns.clone();
-    columns.retain(|column| row.snapshot < column.first && column.last <= row.last);
+    columns.retain(|column| column.first.max(row.snapshot + 1) <= column.last.min(row.last));
     let origin = key_origin(&columns, before).unwrap_or(0);
     let mut keyed = Vec::new();
     let mut folds = 0;
@@ -144,13 +145,19 @@ fn cell_at(cells: &[LogCellView], index: u64) -> Option<LogCellView> {
 }
 
 /// `cell` is `None` once the entry has left the picture.
-fn entry(cell: Memo<Option<LogCellView>>, is_split: Memo<bool>, is_narrowed: Memo<bool>) -> AnyView {
+fn entry(
+    cell: Memo<Option<LogCellView>>,
+    is_split: Memo<bool>,
+    is_narrowed: Memo<bool>,
+    is_term_only: Memo<bool>,
+) -> AnyView {
     let shared = use_shared();
     let view = Memo::new(move |_| {
-        let is_split = is_split.get();
+        let is_split = is_split.get() && !is_term_only.get();
         let entry = cell.read().as_ref().map(|cell| cell.in_grid(&shared.names.read(), shared.parts.get()));
         let mut entry = EntryView { is_split, ..entry.unwrap_or_default() };
         entry.hooks.push(("data-narrowed", is_narrowed.get().then(String::new)));
+        entry.hooks.push(("data-term-only", is_term_only.get().then(String::new)));
         let object =
             cell.read().as_ref().map(|cell| Selection::Entry { node: cell.node, index: cell.entry.index });
         let is_chosen = object.and_then(|object| shared.answer.has(object));

@@ -25,7 +25,8 @@ use mini_raft_presenter::t;
 
 use self::controls::Controls;
 use self::legend::{Legend, ProofLegend};
-use self::row::{Row, equality_sign};
+use self::row::Row;
+pub use self::row::equality_sign;
 use self::side_column::side_titles;
 use crate::state::{Refresh, deduplicated, effect, use_run, use_shared};
 use crate::ui::{Entry, For, Term, sentence, watch_size};
@@ -108,6 +109,7 @@ fn Picture(
             class:one-line=move || has_slots() && row_size.get().has_one_line()
             class:has-removal=move || removal.read().is_some()
             style=("--logs", move || nodes.read().len().to_string())
+            class:shrinks=move || view.read().shrinks
             class:folded=move || fit.read().is_folded
             lang=move || shared.shows(Part::Laboratory).then_some("en")
             class:highlighted=move || shared.highlights(Part::Logs)
@@ -177,7 +179,7 @@ fn Picture(
 }
 
 fn heading(column: Column) -> impl IntoView {
-    let sign = column.differs.then(|| {
+    let sign = column.has_sign().then(|| {
         view! { <span role="img" aria-label=t!("the logs differ") title=t!("the logs differ")>{equality_sign(false)}</span> }
     });
     view! { <span class="log-heading" class:differs=column.differs role="columnheader">{column.heading()}{sign}</span> }

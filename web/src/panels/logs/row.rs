@@ -56,7 +56,9 @@ pub(super) fn Row(
     let leads = move || shared.shows(Part::Roles) && is_latest_leader(node, &shared.stage.read());
     let progress = Memo::new(move |_| {
         let progress = row.read().progress?;
-        shared.shows(Part::ReplicationMarks).then_some(progress)
+        // The bar of match_index would merge with the bars of safe entries.
+        let shows_marks = shared.shows(Part::ReplicationMarks) && last_safe_index.get().is_none();
+        shows_marks.then_some(progress)
     });
     // A lecture offers its moves only at single entries, because a click on a fold opens it.
     let column = move |index| {
@@ -108,7 +110,7 @@ pub(super) fn Row(
                 class:snapshot=move || { snapshot.get() > 0 }
                 class:unreported=move || row.read().is_start_unreported
                 role=move || if snapshot.get() == 0 { "presentation" } else { "gridcell" }
-                style:grid-column-end=move || fit.read().line_after(snapshot.get()).to_string()
+                style:grid-column-end=move || fit.read().snapshot_end(snapshot.get()).to_string()
             >
                 {move || (snapshot.get() > 0).then(|| row.read().snapshot_words())}
             </span>
@@ -250,7 +252,7 @@ fn compared(Compared { entry, agrees, .. }: Compared) -> AnyView {
 }
 
 /// Draws = or ≠. Some fonts put the stroke of ≠ beside the lines.
-pub(super) fn equality_sign(agrees: bool) -> impl IntoView {
+pub fn equality_sign(agrees: bool) -> impl IntoView {
     let lines = if agrees { "M3 5.7h10M3 10.3h10" } else { "M3 5.7h10M3 10.3h10M10.5 2L5.5 14" };
     view! { <svg class="log-sign" viewBox="0 0 16 16" data-agrees=agrees.to_string()><path d=lines></path></svg> }
 }

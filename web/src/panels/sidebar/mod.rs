@@ -112,8 +112,15 @@ fn follow_selection(open: RwSignal<String>) {
 /// The row of tabs. `open` is the name of the open panel. The arrow keys, Home and End open another one.
 #[component]
 fn Tabs(open: RwSignal<String>) -> impl IntoView {
+    let shared = use_shared();
+    // The tab *Data* would only repeat a table that has all keys. It stays for as long as it is open.
+    let is_offered = move |name: &str| {
+        let is_repeated = shared.has(Feature::DataBelowLogs) && shared.shows_all_keys.get();
+        name != tab::STATE || !is_repeated || *open.read() == name
+    };
     let on_key = move |event: KeyboardEvent| {
-        let names: Vec<&str> = PANELS.iter().map(|panel| panel.name).collect();
+        let names: Vec<&str> =
+            PANELS.iter().map(|panel| panel.name).filter(|name| is_offered(name)).collect();
         let here = names.iter().position(|name| *name == *open.read_untracked()).unwrap_or(0);
         let next = match event.key().as_str() {
             "ArrowRight" => (here + 1) % names.len(),
@@ -140,7 +147,7 @@ fn Tabs(open: RwSignal<String>) -> impl IntoView {
     });
     view! {
         <div class="tabs" role="tablist" aria-label="Panels" on:keydown=on_key node_ref=row>
-            {PANELS.iter().map(|panel| view! { <Tab panel open/> }).collect_view()}
+            {PANELS.iter().map(|panel| view! { <Tab panel open attr:hidden=move || !is_offered(panel.name)/> }).collect_view()}
         </div>
     }
 }

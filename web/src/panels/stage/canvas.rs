@@ -18,8 +18,8 @@ use super::sprite::{Surface, paint};
 /// The id of the canvas element.
 pub(super) const CANVAS: &str = "animation";
 /// The radius and the width of a timer's ring, in the units of a node's drawing.
-pub(super) const TIMER_RADIUS: f64 = 51.5;
-const TIMER_WIDTH: f64 = 5.0;
+pub const TIMER_RADIUS: f64 = 51.5;
+pub const TIMER_WIDTH: f64 = 5.0;
 /// The length and the width of the trail behind a label, before scaling.
 const TRAIL_LENGTH: f64 = 18.0;
 const TRAIL_WIDTH: f64 = 4.0;

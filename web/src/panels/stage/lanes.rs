@@ -24,7 +24,9 @@ const SHAFT_START_GAP: f64 = 4.0;
 const SHAFT_END_GAP: f64 = 12.0;
 const TIP_GAP: f64 = 3.0;
 /// The head of an arrow, as a path that begins at its tip.
-const ARROW_HEAD: &str = "l-12 4.5v-9z";
+pub const ARROW_HEAD: &str = "l-12 4.5v-9z";
+/// The cross on a cut link, around its centre.
+pub const CUT_CROSS: &str = "M-6 -6l12 12m0 -12l-12 12";
 
 /// How many directions of a link are cut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -220,7 +222,7 @@ fn Lane(
             <rect class="lane-hit" width=move || format!("{:.1}", length()) height=HIT_WIDTH rx="3"></rect>
             <path class="lane-line" d=line></path>
             <path class="lane-arrow" d=move || format!("M{:.1} 0{ARROW_HEAD}", length() - TIP_GAP)></path>
-            <path class="lane-cross" d="M-6 -6l12 12m0 -12l-12 12" transform=cross_transform></path>
+            <path class="lane-cross" d=CUT_CROSS transform=cross_transform></path>
         </g>
     }
 }

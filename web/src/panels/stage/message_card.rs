@@ -39,7 +39,9 @@ fn Card(message: Signal<MessageView>, stage: Signal<StageView>) -> impl IntoView
     let geometry = Memo::new(move |_| stage.read().geometry.clone());
     let kept_clear = Memo::new(move |_| message.with(|message| (message.id, message.ends)));
     let corner = Memo::new(move |_| {
-        kept_clear.with(|(_, ends)| card_corner(&geometry.read(), message.read_untracked().at, *ends))
+        kept_clear.with(|(_, ends)| {
+            card_corner(&geometry.read(), message.read_untracked().at, *ends, shared.zoom.get())
+        })
     });
     let title = Memo::new(move |_| {
         if shared.has(Feature::MessageNames) {

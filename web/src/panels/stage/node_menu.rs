@@ -64,7 +64,9 @@ fn Menu(
     // Outside the laboratory, an item explains itself in a second line, unless only the lower menu fits on the stage.
     let placement = Memo::new(move |_| {
         let layout_for = |is_explained| {
-            menu_layout(&geometry.get(), node, count.get(), item_size(&shown.read(), is_explained))
+            let (width, height) = item_size(&shown.read(), is_explained);
+            let zoom = shared.zoom.get();
+            menu_layout(&geometry.get(), node, count.get(), (zoom * width, zoom * height))
         };
         let is_laboratory = shared.shows(Part::Laboratory);
         let explained = if !is_laboratory { layout_for(true) } else { None };

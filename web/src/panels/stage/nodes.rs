@@ -187,18 +187,26 @@ fn Button(
             use:pressable=select
         >
             {leptos::svg::title().child(tooltip)}
-            <circle class="node-halo" r=HALO_RADIUS></circle>
-            <circle class="node-track" r=TIMER_RADIUS></circle>
-            <circle class="node-body" r=BODY_RADIUS></circle>
-            <circle class="node-hatch" r=BODY_RADIUS></circle>
-            <circle class="node-disk" r=DISK_RADIUS></circle>
-            <path class="node-crown" d=CROWN></path>
-            // The braces keep Leptos from treating a path as constant, which would put it into an additional group.
-            <path class="node-bars" d={"M-4.5 -37v13M4.5 -37v13"}></path>
-            <path class="node-mute" d={"M-7 -30a7 7 0 1 0 14 0a7 7 0 1 0 -14 0M-5 -25L5 -35"}></path>
+            {node_shapes()}
             {tick}
         </g>
     }
+}
+
+/// All shapes that a node can have. The legend draws them too.
+pub fn node_shapes() -> AnyView {
+    view! {
+        <circle class="node-halo" r=HALO_RADIUS></circle>
+        <circle class="node-track" r=TIMER_RADIUS></circle>
+        <circle class="node-body" r=BODY_RADIUS></circle>
+        <circle class="node-hatch" r=BODY_RADIUS></circle>
+        <circle class="node-disk" r=DISK_RADIUS></circle>
+        <path class="node-crown" d=CROWN></path>
+        // The braces keep Leptos from treating a path as constant, which would put it into an additional group.
+        <path class="node-bars" d={"M-4.5 -37v13M4.5 -37v13"}></path>
+        <path class="node-mute" d={"M-7 -30a7 7 0 1 0 14 0a7 7 0 1 0 -14 0M-5 -25L5 -35"}></path>
+    }
+    .into_any()
 }
 
 /// The mark of a node that the student has chosen as an answer. It stands opposite the power button.

@@ -28,7 +28,7 @@ pub fn SlideLogs() -> impl IntoView {
 }
 
 /// Draws a picture as a group of paths and texts. If it has a sentence, screen readers read that.
-fn picture(picture: Picture) -> impl IntoView {
+pub fn picture(picture: Picture) -> impl IntoView {
     let sentence = Some(named(&picture.sentence)).filter(|sentence| !sentence.is_empty());
     let role = sentence.as_ref().map(|_| "img");
     view! {

@@ -13,7 +13,7 @@ use mini_raft_presenter::t;
 use super::Requests;
 use super::form::Form;
 use super::row::{Columns, ServerRow};
-use crate::state::{Refresh, deduplicated, tab, use_preferences, use_run, use_shared};
+use crate::state::{Refresh, deduplicated, effect, tab, use_preferences, use_run, use_shared};
 use crate::ui::{For, InEnglish, sentence, watch_size};
 
 /// The width of the table until it is measured, in multiples of its font's size.
@@ -38,6 +38,12 @@ pub fn ServerData() -> impl IntoView {
     let columns =
         use_columns(move || if is_expanded.get() { Room::Unlimited } else { Room::Width(width.get()) });
     let Columns { table, latest_keys, view, other_keys, is_copy } = columns;
+    effect(move || {
+        let shows_all_keys = has_table.get() && !table.read().has_more_keys;
+        if shared.shows_all_keys.get_untracked() != shows_all_keys {
+            shared.shows_all_keys.set(shows_all_keys);
+        }
+    });
     let rows = Memo::new(move |_| {
         view.read().nodes.iter().map(|column| column.node).enumerate().collect::<Vec<_>>()
     });

@@ -67,7 +67,6 @@ fn Menu() -> impl IntoView {
             <section><h3>"Time"</h3><TimeTools/></section>
             <section>
                 <h3>"Page"</h3>
-                <button type="button" popovertarget="legend">"Legend"</button>
                 <button class="projector" type="button" on:click=move |_| dispatcher.send(Msg::ToggleProjector)>
                     "Projector"<kbd translate="no" aria-hidden="true">"Z"</kbd>
                 </button>

@@ -1,3 +1,3 @@
-//! The help: an introduction, the theme, things to try, a legend, and the keyboard shortcuts.
+//! The help: a legend, an introduction, the theme, and the keyboard shortcuts.
 
 pub mod strings;

@@ -10,127 +10,90 @@ pub const ABOUT: Phrase = phrase!(
                                 line to cut it, and drag the mark on the timeline to go back in time."
 );
 
-/// The graphic elements of all views, and their meanings.
-pub const BASIC_LEGEND: &[(Phrase, Phrase)] = &[
+/// A mark that the legend draws.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sample {
+    Leader,
+    OldLeader,
+    Timer,
+    Values,
+    DownAndPaused,
+    Count,
+    TwoCounts,
+    Tint,
+    CutLink,
+    OneWayCut,
+    Heartbeats,
+    Entries,
+    VoteRequests,
+    Replies,
+    Terms,
+    Noop,
+    Commit,
+    UnsyncedAndRemoved,
+    Conflict,
+    Contradiction,
+    Safety,
+    Progress,
+    Reigns,
+}
+
+/// The marks of all views, and their meanings. A semicolon separates the meanings of marks that stand side by side.
+pub const BASIC_LEGEND: &[(Sample, Phrase)] = &[
+    (Sample::Leader, phrase!("the leader: it takes each change, and copies it to the others")),
+    (Sample::OldLeader, phrase!("a leader that does not know yet that a later term has begun")),
     (
-        phrase!("Filled, with a crown"),
-        phrase!("the leader: it takes each change, and copies it to the others"),
+        Sample::Timer,
+        phrase!("a server's timer: if the server does not hear from a leader in time, it asks for votes"),
     ),
+    (Sample::Values, phrase!("a server's value; grey: the server is only behind; red: it disagrees")),
+    (Sample::DownAndPaused, phrase!("a server that is down; one that is paused")),
+    (Sample::Count, phrase!("votes or confirmations: when they reach the line, there are enough")),
+    (Sample::CutLink, phrase!("a link that is cut: no message gets through")),
+    (Sample::Tint, phrase!("a side of a split network that cannot decide")),
     (
-        phrase!("Ring around a server"),
-        phrase!("its timer: if the server does not hear from a leader in time, it asks for votes"),
-    ),
-    (
-        phrase!("Large word in a server"),
-        phrase!("its value; grey: the server is only behind; red: it disagrees"),
-    ),
-    (
-        phrase!("Circles with a line"),
-        phrase!("votes or confirmations: when they reach the line, there are enough"),
-    ),
-    (phrase!("Pale, tilted crown"), phrase!("a leader that does not know yet that a later term has begun")),
-    (phrase!("Grey; hatched"), phrase!("a server that is down; one that is paused")),
-    (phrase!("Red tint"), phrase!("a side of a split network that cannot decide")),
-    (phrase!("Red, dashed line"), phrase!("a link that is cut: no message gets through")),
-    (
-        phrase!("Small dot and ring"),
+        Sample::Heartbeats,
         phrase!("a heartbeat and its answer; a heartbeat says that the leader is still there"),
     ),
     (
-        phrase!("Colour; t2"),
+        Sample::Terms,
         phrase!("the term: each election begins a new one, with the next number and another colour"),
     ),
-    (phrase!("Crown in a log"), phrase!("a new leader's first entry, which is empty")),
     (
-        phrase!("Log"),
-        phrase!(
-            "a server's list of changes; an entry turns solid when the server knows that it is committed"
-        ),
+        Sample::Commit,
+        phrase!("entries of a log: an entry turns solid when the server knows that it is committed"),
     ),
-    (phrase!("Bars of the timeline"), phrase!("who led, and when")),
+    (Sample::Noop, phrase!("a new leader's first entry, which is empty")),
+    (Sample::Conflict, phrase!("the logs differ")),
+    (Sample::Reigns, phrase!("on the timeline: who led, and when")),
 ];
 
-/// Things to try in the laboratory, in the suggested order.
-pub const TRY: &[Phrase] = &[
-    phrase!(
-        "Click the leader (the server with the crown) and crash it. The others stop hearing from it, and elect a \
-         new leader."
-    ),
-    phrase!(
-        "Send a request with the form below the logs. Its entry goes into the leader's log, and then into the \
-         other logs. The leader commits it when it knows that a majority has it on disk. Then each server \
-         applies it."
-    ),
-    phrase!("Restart the server that is down: it keeps what was on its disk, and catches up."),
-    phrase!(
-        "Choose “Isolate” in the leader's menu. It cannot commit anything, and with CheckQuorum it steps down. \
-         The majority elects a new leader. Press “Heal all”, and see whose entries stay."
-    ),
-    phrase!(
-        "Choose “Force a split vote” in the menu “Tools”: two servers ask for votes at once, and nobody gets a \
-         majority."
-    ),
-    phrase!(
-        "Drag the timeline at the bottom back, and do something there. The page keeps the old future as a branch: \
-         click its dashed line to return to it, or compare the two."
-    ),
-    phrase!(
-        "Click a line to cut it. Pause, and click a message to drop it. Click an entry of a log to see who has it, and why it \
-         is not committed yet."
-    ),
-    phrase!(
-        "Watch a real cluster: start one with mini-raft start. Each of its nodes serves this page, which then shows the \
-     real nodes."
-    ),
-    phrase!(
-        "Ask why: click a field of a server, or press Q, to see the event that caused its state. Press Q again to \
-         see the cause of that event, and so on."
-    ),
-];
-
-/// The further graphic elements of the laboratory.
-pub const LEGEND: &[(Phrase, Phrase)] = &[
-    (phrase!("Two numbers below a server"), phrase!("its commit index, and the index of its last entry")),
+/// The further marks of the laboratory.
+pub const LEGEND: &[(Sample, Phrase)] = &[
+    (Sample::Entries, phrase!("AppendEntries, a box for each entry")),
+    (Sample::VoteRequests, phrase!("RequestVote; hollow: a pre-vote, which starts no new term")),
+    (Sample::Replies, phrase!("granted or accepted; refused")),
     (
-        phrase!("Two arrows"),
+        Sample::OneWayCut,
         phrase!("a link that is cut one way; a click with Shift cuts or heals one direction"),
     ),
-    (phrase!("Bar that runs out"), phrase!("what is left of a leader's lease")),
     (
-        phrase!("Two rows of circles"),
+        Sample::TwoCounts,
         phrase!(
             "the old and the new members; or the copies of an old term's entry, and of the entry that counts"
         ),
     ),
-    (phrase!("Red frames"), phrase!("two things that contradict each other")),
-    (phrase!("Small boxes"), phrase!("AppendEntries, a box for each entry")),
-    (phrase!("Diamond"), phrase!("RequestVote; hollow: a pre-vote, which starts no new term")),
-    (phrase!("Tick, cross"), phrase!("granted or accepted; refused")),
+    (Sample::Contradiction, phrase!("two things that contradict each other")),
+    (Sample::UnsyncedAndRemoved, phrase!("an entry that is not on disk yet; one that was replaced")),
     (
-        phrase!("Entry of a log"),
-        phrase!(
-            "filled: this server knows that it is committed; dashed: it does not; dotted, or RAM: not on its disk \
-             yet; struck out: replaced"
-        ),
+        Sample::Safety,
+        phrase!("What if: every later leader has this entry, even after crashes; it could still be lost"),
     ),
     (
-        phrase!("What if"),
+        Sample::Progress,
         phrase!(
-            "could win: this server would get a majority if it asked now; a bar under an entry: every later \
-             leader has it, even after crashes; hatched: it could still be lost"
-        ),
-    ),
-    (
-        phrase!("Waiting message"),
-        phrase!(
-            "by hand: a click or Enter delivers it, and ⋯ loses or duplicates it; filled: the last move has sent it; +2: two older ones wait on its link"
-        ),
-    ),
-    (
-        phrase!("Bar and ▲ under a log"),
-        phrase!(
-            "the last entry that this server has confirmed to the leader (match_index), and the next one to send \
-             (next_index)"
+            "while a leader is selected: the last entry that this server has confirmed (match_index), and the next one \
+             to send (next_index)"
         ),
     ),
 ];

@@ -4,7 +4,7 @@ use super::stretches::Stretch;
 use crate::graphics::text_width::regular_width;
 use crate::text::short_index;
 
-const FOLD_EM_MIN: f64 = 3.1;
+pub(super) const FOLD_EM_MIN: f64 = 3.1;
 /// An entry for whose content there is no room.
 const TERM_ONLY_EM: f64 = 2.3;
 /// An entry that has given up width, so that more of the logs is in sight.
@@ -13,8 +13,8 @@ const NARROWED_EM: f64 = 5.5;
 const SIGN_EM: f64 = 1.0;
 const HEADING_GAP_EM: f64 = 0.3;
 /// The least width in which an entry shows its term and a short value.
-const READABLE_EM: f64 = 4.5;
-const SQUEEZE_STEP_EM: f64 = 0.25;
+pub(super) const READABLE_EM: f64 = 4.5;
+pub(super) const SQUEEZE_STEP_EM: f64 = 0.25;
 
 /// One index, or a fold of several.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -28,6 +28,8 @@ pub struct Column {
     pub width_em: f64,
     /// Whether it is narrower than the words of its entries.
     pub is_narrowed: bool,
+    /// Whether its entries have shrunk to their terms, as in Figure 7.
+    pub is_term_only: bool,
 }
 
 impl Column {
@@ -41,13 +43,26 @@ impl Column {
 
     fn fold(first: u64, last: u64, differs: bool) -> Column {
         let width_em = if first == last { TERM_ONLY_EM } else { FOLD_EM_MIN };
-        Column { first, last, is_fold: true, differs, width_em, is_narrowed: false }.with_room_for_heading()
+        Column { first, last, is_fold: true, differs, width_em, ..Column::default() }.with_room_for_heading()
+    }
+
+    pub(super) fn term_only(index: u64, width_em: f64, differs: bool) -> Column {
+        Column { is_term_only: true, differs, ..Column::single(index, width_em) }.with_room_for_heading()
+    }
+
+    /// Whether its heading has the sign ≠. The heading of terms alone is only red, because the terms show the difference.
+    pub fn has_sign(&self) -> bool {
+        self.differs && !self.is_term_only
     }
 
     fn with_room_for_heading(self) -> Column {
-        let sign_em = if self.differs { SIGN_EM } else { 0.0 };
+        let sign_em = if self.has_sign() { SIGN_EM } else { 0.0 };
         let heading_em = regular_width(&self.heading()) + sign_em + HEADING_GAP_EM;
         Column { width_em: self.width_em.max(heading_em), ..self }
+    }
+
+    pub fn has_words(&self) -> bool {
+        !self.is_fold && !self.is_term_only
     }
 
     pub fn contains(&self, index: u64) -> bool {
@@ -76,8 +91,10 @@ pub(super) struct Priorities {
     pub boundaries: Vec<u64>,
     /// Indexes that get a column even if the logs must then scroll.
     pub required: Vec<u64>,
-    /// Lists of indexes that the user or a card asks for. Each is unfolded up to its first index that does not fit.
-    pub asked_for: Vec<Vec<u64>>,
+    /// The indexes that the selected message, a finding or a card is about.
+    pub discussed: Vec<u64>,
+    /// The indexes of the fold that the user has opened, from the middle outwards.
+    pub opened: Vec<u64>,
     /// The last index of a free run. It comes next, and is narrowed rather than folded.
     pub newest: Option<u64>,
     /// The first index at which logs differ. It shares the room with the newest.
@@ -105,9 +122,8 @@ pub(super) fn choose_columns(
     }
 
     let mut folds = Folds { columns, room_em, held_up_to, entry_em };
-    for indexes in &priorities.asked_for {
-        folds.unfold_while_room(indexes);
-    }
+    folds.unfold_while_room(&priorities.discussed);
+    folds.unfold_while_room(&priorities.opened);
     if let Some(newest) = priorities.newest {
         // Where there is room for only one of the two, the conflict tells more.
         if let Some(conflict) = priorities.first_conflict {
@@ -183,7 +199,11 @@ pub(super) fn total_em(columns: &[Column]) -> f64 {
 }
 
 /// Restores the held columns, and returns their last index. A held fold still splits where a stretch now ends.
-fn hold(columns: &mut Vec<Column>, held: &[Column], entry_em: &mut dyn FnMut(u64) -> Option<f64>) -> u64 {
+pub(super) fn hold(
+    columns: &mut Vec<Column>,
+    held: &[Column],
+    entry_em: &mut dyn FnMut(u64) -> Option<f64>,
+) -> u64 {
     let last = columns.last().map_or(0, |column| column.last);
     // A jump back in time has moved everything anyway.
     if held.last().is_some_and(|column| column.last > last) {
@@ -195,25 +215,28 @@ fn hold(columns: &mut Vec<Column>, held: &[Column], entry_em: &mut dyn FnMut(u64
             unfold(columns, old.first, entry_em(old.first), f64::INFINITY);
         }
         if let Some(same) = columns.iter_mut().find(|new| new.first == old.first && new.last == old.last) {
-            same.width_em = if old.is_narrowed { old.width_em } else { same.width_em.max(old.width_em) };
+            let is_fixed = old.is_narrowed || old.is_term_only;
+            same.width_em = if is_fixed { old.width_em } else { same.width_em.max(old.width_em) };
             same.is_narrowed = old.is_narrowed;
+            same.is_term_only = old.is_term_only;
         }
     }
     held.last().map_or(0, |column| column.last)
 }
 
-fn unfold(columns: &mut Vec<Column>, index: u64, words_em: Option<f64>, width_em_max: f64) {
+pub(super) fn unfold(columns: &mut Vec<Column>, index: u64, words_em: Option<f64>, width_em_max: f64) {
     let Some(words_em) = words_em else { return };
     split_before(columns, index);
     split_before(columns, index + 1);
-    if let Some(column) = columns.iter_mut().find(|column| column.is_fold && column.first == index) {
+    if let Some(column) = columns.iter_mut().find(|column| !column.has_words() && column.first == index) {
         let width_em = words_em.min(width_em_max);
         let is_narrowed = width_em < words_em;
-        *column = Column { is_fold: false, width_em, is_narrowed, ..*column }.with_room_for_heading();
+        *column = Column { is_fold: false, is_term_only: false, width_em, is_narrowed, ..*column }
+            .with_room_for_heading();
     }
 }
 
-fn split_before(columns: &mut Vec<Column>, index: u64) {
+pub(super) fn split_before(columns: &mut Vec<Column>, index: u64) {
     if let Some(position) = columns.iter().position(|column| column.first < index && index <= column.last) {
         let Column { first, last, differs, .. } = columns[position];
         columns[position] = Column::fold(first, index - 1, differs);

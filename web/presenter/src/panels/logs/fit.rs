@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::columns::{Column, total_em};
 use super::picture::RECENT_INDEXES;
+use super::shrink::EntryWidths;
 use super::side_column::total_width_em;
 use super::stretches::Stretch;
 use super::view::LogView;
@@ -14,6 +15,8 @@ use crate::graphics::text_width::{regular_width, text_width};
 const NAME_EM: f64 = 5.4;
 /// The widest name for which that has room.
 const NAME_TEXT_EM: f64 = 4.4;
+/// The laboratory has no long words beside a name, and needs the room for its entries.
+const LABORATORY_NAME_EM: f64 = 4.7;
 /// A snapshot without its words.
 const SNAPSHOT_EM: f64 = 1.3;
 /// An entry that shows only its term.
@@ -45,6 +48,11 @@ const SHORT_LOG: usize = 6;
 
 /// The font of the term and the key in folded logs.
 const KEY_FONT_EM: f64 = 0.92;
+/// An entry that has shrunk to its term is at least 21 px wide, with a margin of 1 px on each side.
+const SHRUNK_PX_MIN: f64 = 23.0;
+/// What it needs beyond the estimate for its term, and what the sign of a compared entry below it adds.
+const SHRUNK_FRAME_EM: f64 = 0.15;
+const SHRUNK_SIGN_EM: f64 = 1.2;
 /// Two lines need a row of this height.
 const TWO_LINES_EM: f64 = 2.2;
 /// An empty slot is as wide as a usual entry of one line, or of two.
@@ -136,6 +144,11 @@ impl Fit {
         Fit::SNAPSHOT_LINE + 1 + self.columns.partition_point(|column| column.first <= index) as u64
     }
 
+    /// Returns the line of the grid at which a snapshot ends. It leaves out a fold in which it ends.
+    pub fn snapshot_end(&self, last: u64) -> u64 {
+        self.line_before(last + 1)
+    }
+
     /// Returns the lines of the grid at which a log with this last index has an empty slot.
     pub fn empty_lines(&self, last: u64) -> Range<u64> {
         self.line_after(last)..self.line_after(u64::MAX) + self.slots.len() as u64
@@ -209,7 +222,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
 
 /// How folded logs divide their width.
 pub(super) struct FoldedRoom {
-    font_px: f64,
+    pub font_px: f64,
     leading_em: [f64; 2],
     /// What is left for the entries.
     pub columns_em: f64,
@@ -269,7 +282,7 @@ fn slots(view: &LogView, mut room_em: f64) -> Vec<Column> {
 pub(super) fn folded_width(view: &LogView, index: u64) -> Option<f64> {
     let removed = view.removal.as_ref().and_then(|line| line.entry_at(index)).cloned();
     let entries = view.rows.iter().filter_map(|row| row.picture_at(index)).chain(removed);
-    let own = entries.map(|entry| words_width(&entry, view.row_size));
+    let own = entries.map(|entry| words_width(&entry, view));
     let below = compared_at(view, index)
         .map(|entry| (2.0 * SIGN_EM + term_width(entry) + regular_width(&entry.label)).min(LINE_EM_MAX));
     let empty = (index > view.last).then_some(TERM_EM);
@@ -277,18 +290,28 @@ pub(super) fn folded_width(view: &LogView, index: u64) -> Option<f64> {
     Some(FRAME_EM + widest)
 }
 
-fn words_width(entry: &EntryView, size: Option<RowSize>) -> f64 {
+/// Returns the widths of an index in the laboratory, or `None` if only snapshots cover it.
+pub(super) fn entry_widths(view: &LogView, index: u64, font_px: f64) -> Option<EntryWidths> {
+    let with_words_em = folded_width(view, index)?;
+    let terms = view.rows.iter().filter_map(|row| row.picture_at(index)).map(|entry| term_width(&entry));
+    let own_em = terms.fold(0.0, f64::max) + SHRUNK_FRAME_EM;
+    let below = compared_at(view, index).map(|entry| term_width(entry) + SHRUNK_SIGN_EM);
+    let term_only_em = below.fold(own_em, f64::max).max(SHRUNK_PX_MIN / font_px);
+    Some(EntryWidths { with_words_em, term_only_em })
+}
+
+fn words_width(entry: &EntryView, view: &LogView) -> f64 {
     if entry.is_noop || entry.label.is_empty() {
         return term_width(entry) + CROWN_EM;
     }
     let (key, value) = key_and_value(&entry.label);
     let key_em = (KEY_FONT_EM * (term_width(entry) + regular_width(key.trim_end()))).min(LINE_EM_MAX);
     let value_em = value_width(value).min(LINE_EM_MAX);
-    match size {
+    match view.row_size {
         Some(size) if size.has_one_line() => key_em + value_em,
         // A usual entry fills its slot, so the slots after it stay in place.
-        Some(size) => key_em.max(value_em).max(size.slot_em() - FRAME_EM),
-        None => key_em.max(value_em),
+        Some(size) if !view.shrinks => key_em.max(value_em).max(size.slot_em() - FRAME_EM),
+        _ => key_em.max(value_em),
     }
 }
 
@@ -322,7 +345,8 @@ fn label_width(label: &str) -> f64 {
 }
 
 fn names_width(view: &LogView) -> f64 {
-    NAME_EM + (text_width(&view.widest_name) - NAME_TEXT_EM).max(0.0)
+    let least_em = if view.shrinks { LABORATORY_NAME_EM } else { NAME_EM };
+    least_em.max(NAME_EM + text_width(&view.widest_name) - NAME_TEXT_EM)
 }
 
 fn marks_width(view: &LogView) -> f64 {

@@ -20,6 +20,9 @@ impl Focus {
         self.entry = Some((node, index));
         if let Some(fold) = view.fit.fold_at(index) {
             self.opened = Some((fold, index));
+        }
+        // The entry needs room for its words.
+        if view.fit.column_at(index).is_some_and(|column| !column.has_words()) {
             self.held.clear();
         }
     }

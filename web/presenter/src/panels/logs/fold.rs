@@ -8,7 +8,7 @@ use crate::cluster_view::log::{CellProof, LogRow};
 use crate::graphics::entry::{EntryView, Mark};
 use crate::text::labels::committed_word;
 use crate::text::server::short_term;
-use crate::text::{Names, clauses};
+use crate::text::{Names, clauses, short_index};
 use crate::tr;
 
 /// A pile of entries. Its upper half looks like the first of them and its lower half like the last, so a fold that spans
@@ -33,6 +33,13 @@ pub fn fold_view(
     names: &Names,
     parts: Parts,
 ) -> Option<FoldView> {
+    // Where the laboratory has joined folds, a log may have only a part of one.
+    let ends_inside = row.last < column.last;
+    let column =
+        Column { first: column.first.max(row.snapshot + 1), last: column.last.min(row.last), ..column };
+    if column.first > column.last {
+        return None;
+    }
     let first = cells.iter().find(|cell| cell.entry.index == column.first)?;
     let last = cells.iter().find(|cell| cell.entry.index == column.last)?;
     let shows_terms = parts.has(Part::Terms);
@@ -41,11 +48,16 @@ pub fn fold_view(
         term if shows_terms => short_term(term),
         _ => "…".to_owned(),
     };
-    let lower = if shows_terms && first.entry.term != last.entry.term {
+    let is_partly_committed = first.picture.mark == Mark::Committed && last.picture.mark == Mark::Open;
+    // In the laboratory, a dashed half always counts the entries that it stands for.
+    let counts_open = is_partly_committed && parts.has(Part::Laboratory);
+    let lower = if ends_inside && !counts_open {
+        format!("to {}", short_index(column.last))
+    } else if shows_terms && first.entry.term != last.entry.term && !counts_open {
         format!("…{}", short_term(last.entry.term))
     } else if column.count() == 1 {
         "…".to_owned()
-    } else if first.picture.mark == Mark::Committed && last.picture.mark == Mark::Open {
+    } else if is_partly_committed {
         // The number of all entries would read as if none of them were committed.
         format!("+{}", column.last.saturating_sub(row.reach.known))
     } else {
@@ -59,7 +71,8 @@ pub fn fold_view(
     let is_just_applied =
         row.just_applied.start.max(column.first) < row.just_applied.end.min(column.last + 1);
     // A crown is no wider than the dots, so a no-op that is folded alone keeps it.
-    let lower = EntryView { is_noop: column.count() == 1 && last.entry.is_noop, ..half(last, lower) };
+    let lower =
+        EntryView { is_noop: column.count() == 1 && !ends_inside && last.entry.is_noop, ..half(last, lower) };
     Some(FoldView { upper: half(first, upper), lower, is_just_applied, sentence })
 }
 

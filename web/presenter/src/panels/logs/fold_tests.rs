@@ -44,12 +44,17 @@ fn picture(session: &PageSession, width_px: f64) -> LogView {
     focused(session, width_px, Focus::default())
 }
 
-fn headings(view: &LogView) -> String {
+pub(super) fn headings(view: &LogView) -> String {
     let heading = |column: &Column| format!("{}{}", column.heading(), if column.differs { "≠" } else { "" });
     view.fit.columns.iter().map(heading).collect::<Vec<_>>().join(" ")
 }
 
-fn fold_of(session: &PageSession, view: &LogView, node: usize, column: Column) -> Option<FoldView> {
+pub(super) fn fold_of(
+    session: &PageSession,
+    view: &LogView,
+    node: usize,
+    column: Column,
+) -> Option<FoldView> {
     let row = &view.rows[node];
     fold_view(row, &cell_views(row, None, None), column, &session.names(), Parts::ALL)
 }
@@ -216,7 +221,7 @@ fn all_fifty_entries_are_seen_to_differ_and_to_go() {
 }
 
 /// node-0 leads, and gets a write every 50 ms from 200 ms on. The last of 100 is a conditional one.
-fn writes_until(at_ms: u64) -> PageSession {
+pub(super) fn writes_until(at_ms: u64) -> PageSession {
     let write = |number: u64| json!({"at_ms": 200 + 50 * number, "do": "set", "client": "c", "key": "name", "value": "Alice"});
     let mut steps: Vec<Value> = vec![json!({"at_ms": 10, "do": "timeout", "node": "node-0"})];
     steps.extend((0..99).map(write));
@@ -252,7 +257,7 @@ fn two_leaders_until(at_ms: u64, snapshot_every: u64) -> PageSession {
 }
 
 /// Seven servers, of which node-0 leads and gets a write every 20 ms. `faults` are further steps.
-fn seven_servers(faults: &[Value]) -> PageSession {
+pub(super) fn seven_servers(faults: &[Value]) -> PageSession {
     let write = |number: u64| json!({"at_ms": 200 + 20 * number, "do": "set", "client": "c", "key": "street", "value": format!("Elm {number}")});
     let mut steps = vec![json!({"at_ms": 10, "do": "timeout", "node": "node-0"})];
     steps.extend((0..130).map(write));

@@ -2,7 +2,7 @@
 //!
 //! [`picture::log_picture`] builds what every view draws. Logs that do not [`fit`] their width are folded like a diff:
 //! [`stretches`] finds where a fold must end, [`columns`] gives the remaining room to single entries, and [`fold`] says
-//! what a fold shows.
+//! what a fold shows. In the laboratory, `shrink` gives out the room instead.
 
 mod answer_columns;
 pub mod cell;
@@ -19,6 +19,9 @@ pub mod picture;
 mod reason;
 pub mod removal_line;
 pub mod role;
+mod shrink;
+#[cfg(test)]
+mod shrink_tests;
 pub mod side_column;
 pub mod stretches;
 pub mod subject;

@@ -81,8 +81,14 @@ impl LogNote {
     }
 
     /// Joins the removed entries into one block, from the first that lies in a fold or is forgotten. Other
-    /// entries in a fold are left out.
+    /// entries in a fold are left out, and those below a shrunk column lose their words.
     pub(super) fn fold(&mut self, fit: &Fit) {
+        for other in self.below.iter_mut().filter(|other| other.entry.term > 0) {
+            if fit.column_at(*other.indexes.start()).is_some_and(|column| column.is_term_only) {
+                other.entry.label = "".into();
+                other.entry.is_noop = false;
+            }
+        }
         let is_folded =
             |other: &Compared| !other.is_snapshot() && fit.fold_at(*other.indexes.start()).is_some();
         self.below.retain(|other| other.entry.mark == Mark::Removed || !is_folded(other));

@@ -8,18 +8,19 @@ use mini_raft_course::parts::{Part, Parts};
 use mini_raft_course::reason::Reason;
 use mini_raft_sim::servers::log_of;
 
-use super::columns::{Priorities, choose_columns, narrow, total_em};
-use super::fit::{FoldedRoom, RowSize, fit, folded_width};
+use super::columns::{Column, Priorities, choose_columns, narrow, total_em};
+use super::fit::{FoldedRoom, RowSize, entry_widths, fit, folded_width};
 use super::focus::Focus;
 use super::message_marks::MessageMarks;
 use super::notes::LogNote;
 use super::removal_line::removal_line;
+use super::shrink::{join_two, shrunk_columns};
 use super::stretches::Stretch;
 use super::view::{LogView, labelled_log_view};
 use crate::analysis::data::{has_only_term, op_of};
 use crate::cluster_view::log::LogCell;
 use crate::graphics::entry::Mark;
-use crate::msg::Unit;
+use crate::msg::{PageView, Selection, Unit};
 use crate::panels::stage::reason::shown_reason;
 use crate::panels::state_machines::light::lit_entries;
 use crate::session::{Feature, PageSession};
@@ -146,6 +147,11 @@ fn whole_picture(session: &PageSession, options: &PictureOptions, label: Label) 
         // The laboratory's panels tell these, and its column is narrow.
         view.beside.clear();
         view.remark.clear();
+        view.shrinks = session.screen().view == PageView::Laboratory;
+    }
+    // The laboratory shows what a leader knows of the other logs only while it is selected.
+    if view.shrinks && view.leader.map(Selection::Node) != Some(session.selection.current()) {
+        view.rows.iter_mut().for_each(|row| row.progress = None);
     }
     if !options.parts.has(Part::Inspector) {
         // The server may have lost the entry since the user chose it.
@@ -195,26 +201,9 @@ fn fold(
     }
     view.notes.iter_mut().for_each(|note| note.shorten_labels());
 
-    let room = FoldedRoom::new(view, &stretches, options.width_px);
-    let mut priorities = priorities(view, session, &stretches, &options.focus);
-    let selected = view.selected;
-    let mut entry_em = |index| {
-        add_cells(view, session, index, label);
-        folded_width(view, index)
-    };
-    let mut columns = choose_columns(&stretches, &priorities, room.columns_em, &mut entry_em);
-    // Selecting an entry that is already in sight must not move the others.
-    if let Some((_, index)) = selected
-        && columns.iter().any(|column| column.is_fold && column.contains(index))
-    {
-        priorities.required.push(index);
-        columns = choose_columns(&stretches, &priorities, room.columns_em, &mut entry_em);
-        // The selected entry can wrap its words, and the folds cannot shrink.
-        if total_em(&columns) > room.columns_em {
-            narrow(&mut columns, index);
-        }
-    }
-
+    let priorities = priorities(view, session, &stretches, &options.focus);
+    let choose = if view.shrinks { columns_of_terms } else { columns_of_words };
+    let (room, columns) = choose(view, session, &stretches, priorities, options.width_px, label);
     for column in &columns {
         add_cells(view, session, column.first, label);
         add_cells(view, session, column.last, label);
@@ -224,6 +213,78 @@ fn fold(
         line.fold(&view.fit);
     }
     view.notes.iter_mut().for_each(|note| note.fold(&view.fit));
+}
+
+/// Chooses the columns of Play and Learn, where an entry has its words or else is folded.
+fn columns_of_words(
+    view: &mut LogView,
+    session: &PageSession,
+    stretches: &[Stretch],
+    mut priorities: Priorities,
+    width_px: f64,
+    label: Label,
+) -> (FoldedRoom, Vec<Column>) {
+    let room = FoldedRoom::new(view, stretches, width_px);
+    let selected = view.selected;
+    let mut entry_em = |index| {
+        add_cells(view, session, index, label);
+        folded_width(view, index)
+    };
+    let mut columns = choose_columns(stretches, &priorities, room.columns_em, &mut entry_em);
+    // Selecting an entry that is already in sight must not move the others.
+    if let Some((_, index)) = selected
+        && columns.iter().any(|column| column.is_fold && column.contains(index))
+    {
+        priorities.required.push(index);
+        columns = choose_columns(stretches, &priorities, room.columns_em, &mut entry_em);
+        // The selected entry can wrap its words, and the folds cannot shrink.
+        if total_em(&columns) > room.columns_em {
+            narrow(&mut columns, index);
+        }
+    }
+    (room, columns)
+}
+
+/// Chooses the laboratory's columns. The newest entry, the first conflict and the selected entry always have their
+/// words. If the folds leave no room for that, neighbouring folds become one.
+fn columns_of_terms(
+    view: &mut LogView,
+    session: &PageSession,
+    stretches: &[Stretch],
+    mut priorities: Priorities,
+    width_px: f64,
+    label: Label,
+) -> (FoldedRoom, Vec<Column>) {
+    priorities.required.push(view.last);
+    priorities.required.extend(priorities.first_conflict);
+    priorities.discussed.extend(view.removal.as_ref().map(|line| *line.indexes.start()));
+    priorities.required.extend(view.selected.map(|(_, index)| index));
+    // If there is room, no pile is partly committed.
+    priorities.boundaries.extend(view.rows.iter().map(|row| row.reach.known + 1));
+
+    let mut joined = stretches.to_vec();
+    loop {
+        let room = FoldedRoom::new(view, &joined, width_px);
+        let mut measure = |index| {
+            add_cells(view, session, index, label);
+            entry_widths(view, index, room.font_px)
+        };
+        let mut columns = shrunk_columns(&joined, &priorities, room.columns_em, &mut measure);
+        if total_em(&columns) > room.columns_em && join_two(&mut joined) {
+            continue;
+        }
+        for column in &mut columns {
+            // The logs may agree in this part of a joined stretch.
+            let overlaps = |stretch: &Stretch| stretch.first <= column.last && column.first <= stretch.last;
+            column.differs = stretches.iter().any(|stretch| stretch.differs && overlaps(stretch));
+        }
+        // A log may now begin or end inside a fold.
+        for stretch in stretches {
+            add_cells(view, session, stretch.first, label);
+            add_cells(view, session, stretch.last, label);
+        }
+        return (room, columns);
+    }
 }
 
 fn priorities(view: &LogView, session: &PageSession, stretches: &[Stretch], focus: &Focus) -> Priorities {
@@ -237,10 +298,10 @@ fn priorities(view: &LogView, session: &PageSession, stretches: &[Stretch], focu
         required.push(view.last + 1);
     }
 
-    let mut asked_for = vec![discussed(view, session)];
+    let mut opened = Vec::new();
     if let Some((fold, middle)) = focus.opened {
         let around = (0..RECENT_INDEXES).flat_map(|step| [middle + step, middle.saturating_sub(step + 1)]);
-        asked_for.push(around.filter(|index| fold.contains(*index)).collect());
+        opened.extend(around.filter(|index| fold.contains(*index)));
     }
 
     // Whoever watches a free run follows the end of its logs, except for the short time in which a removal is shown.
@@ -261,7 +322,16 @@ fn priorities(view: &LogView, session: &PageSession, stretches: &[Stretch], focu
         wanted.push(line.indexes.clone().take(CONFLICT_ENTRIES).collect());
     }
     wanted.push((view.built.0..=view.last).rev().collect());
-    Priorities { held: focus.held.clone(), boundaries, required, asked_for, newest, first_conflict, wanted }
+    Priorities {
+        held: focus.held.clone(),
+        boundaries,
+        required,
+        discussed: discussed(view, session),
+        opened,
+        newest,
+        first_conflict,
+        wanted,
+    }
 }
 
 fn removed_indexes(note: &LogNote) -> Vec<u64> {

@@ -34,8 +34,9 @@ impl RemovalLine {
 
     /// Keeps the first entries that have columns of their own, and counts the other removed ones.
     pub(super) fn fold(&mut self, fit: &Fit) {
-        let has_column =
-            |other: &&Compared| fit.column_at(*other.indexes.start()).is_some_and(|column| !column.is_fold);
+        let has_column = |other: &&Compared| {
+            fit.column_at(*other.indexes.start()).is_some_and(|column| column.has_words())
+        };
         let shown = self.entries.iter().take_while(has_column).count();
         self.entries.truncate(shown);
         let first = self.indexes.start() + shown as u64;

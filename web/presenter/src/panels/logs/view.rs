@@ -37,6 +37,8 @@ pub struct LogView {
     pub folded_since: Option<FoldedSince>,
     /// In a free run, the style sheet decides the size.
     pub row_size: Option<RowSize>,
+    /// Whether entries shrink to their terms before they are folded, as they do in the laboratory.
+    pub shrinks: bool,
     /// What its line below the logs shows.
     pub removal: Option<RemovalLine>,
     /// The first and the last of the recent indexes, of which the rows have every entry.

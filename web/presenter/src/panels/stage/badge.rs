@@ -1,11 +1,11 @@
 //! The badge on the lower edge of a server: what it counts, or else its tags. It has at most two rows.
 
-use mini_raft_core::raft::Term;
+use mini_raft_core::raft::{NodeId, Term};
 use mini_raft_course::parts::{Part, Parts};
 
 use super::figure::{BASELINE, Figure, Picture, PictureKind, Tone, WRAP_RATIO, rows_below_middle, transform};
 use super::scene::Scene;
-use crate::analysis::tally::{Answer, Count};
+use crate::analysis::tally::{Answer, Count, Voters};
 use crate::cluster_view::nodes::NodeView;
 use crate::graphics::node_state::NodeState;
 use crate::graphics::plane::{Point, Rectangle};
@@ -131,6 +131,15 @@ pub fn badges(scene: &Scene, nodes: &[NodeView], what_if: &WhatIfView, parts: Pa
         .collect()
 }
 
+/// Returns a badge for the legend, with one or two rows of three voters. One voter of each has answered.
+pub fn sample_badge(rows: usize, width_max: f64) -> Picture {
+    let sets: &[Voters] = if rows == 1 { &[Voters::All] } else { &[Voters::Old, Voters::New] };
+    let answers = vec![(NodeId(0), Answer::Yes), (NodeId(1), Answer::Open), (NodeId(2), Answer::Open)];
+    let row = |of: &Voters| Row { count: Count { of: *of, answers: answers.clone(), needed: 2 }, term: None };
+    let badge = Badge { node: 0, hue: Some(1), counts: sets.iter().map(row).collect(), tags: Vec::new() };
+    badge.draw_at_origin(width_max).0
+}
+
 /// Returns the badge of one server, or `None` if it would be empty.
 fn badge(scene: &Scene, view: &NodeView, what_if: &WhatIfView, parts: Parts) -> Option<Badge> {
     let face = scene.faces.get(view.node as usize).cloned().unwrap_or_default();
@@ -187,7 +196,14 @@ impl Badge {
     pub(super) fn draw(&self, geometry: &Geometry) -> (Picture, Rectangle) {
         let place = geometry.badge(self.node);
         let scale = geometry.text_scale();
-        let room = place.width / scale - 2.0 * PADDING;
+        let (picture, Rectangle { width, height, .. }) = self.draw_at_origin(place.width / scale);
+        let centre = Point { y: place.top() + height * scale / 2.0, ..place.centre };
+        let picture = Picture { transform: transform(centre, scale), ..picture };
+        (picture, Rectangle { centre, width: width * scale, height: height * scale })
+    }
+
+    fn draw_at_origin(&self, width_max: f64) -> (Picture, Rectangle) {
+        let room = width_max - 2.0 * PADDING;
         let lines = self.tag_lines(room);
         let rows = lines.len() + self.counts.len();
         let indent = self.counts.iter().map(Row::label_width).fold(0.0, f64::max);
@@ -213,11 +229,7 @@ impl Badge {
         };
         let background = Rectangle { centre: Point::default(), width, height };
         figures.insert(0, Figure::rounded(class, background, CORNER_RADIUS));
-
-        let centre = Point { y: place.top() + height * scale / 2.0, ..place.centre };
-        let picture =
-            Picture { hue: self.hue, transform: transform(centre, scale), figures, ..Picture::empty(kind) };
-        (picture, Rectangle { centre, width: width * scale, height: height * scale })
+        (Picture { hue: self.hue, figures, ..Picture::empty(kind) }, background)
     }
 
     /// Returns the tags as at most two lines. A single tag may wrap; of several, all but the first share a line.

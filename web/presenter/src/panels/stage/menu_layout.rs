@@ -103,8 +103,10 @@ fn nearest_layout(
 }
 
 /// Returns the top left corner for the card of a message, at which it covers neither the message nor its
-/// `ends`. `None` if the stage has no such place.
-pub fn card_corner(geometry: &Geometry, at: Point, ends: [Rectangle; 2]) -> Option<Point> {
+/// `ends`. `None` if the stage has no such place. `zoom` is how much larger the card is than on a laptop.
+pub fn card_corner(geometry: &Geometry, at: Point, ends: [Rectangle; 2], zoom: f64) -> Option<Point> {
+    let width = zoom * CARD_WIDTH;
+    let height = zoom * CARD_HEIGHT;
     let scale = geometry.text_scale();
     let message = Rectangle { centre: at, width: MESSAGE_WIDTH * scale, height: MESSAGE_HEIGHT * scale };
     let nodes: Vec<Point> = (0..geometry.nodes).map(|node| geometry.node(node)).collect();
@@ -112,9 +114,9 @@ pub fn card_corner(geometry: &Geometry, at: Point, ends: [Rectangle; 2]) -> Opti
     let reach = geometry.node_reach();
     let mut best = None;
     let mut least_cost = f64::INFINITY;
-    for y in centres(CARD_HEIGHT, geometry.height) {
-        for x in centres(CARD_WIDTH, geometry.width) {
-            let card = Rectangle { centre: Point { x, y }, width: CARD_WIDTH, height: CARD_HEIGHT };
+    for y in centres(height, geometry.height) {
+        for x in centres(width, geometry.width) {
+            let card = Rectangle { centre: Point { x, y }, width, height };
             let covered = nodes.iter().filter(|node| card.distance(**node) < reach).count();
             let cost = card.centre.distance(at) + COVERED_SERVER_COST * covered as f64;
             if cost < least_cost && !kept_clear.iter().any(|area| area.overlaps(&card)) {
@@ -176,7 +178,7 @@ mod tests {
                 let [from, to] = ends.map(|node| geometry.node(node));
                 let at = from.towards(to, 0.4);
                 let areas = ends.map(|node| area_of(&geometry, RouteEnd::Node(node)));
-                let Some(Point { x, y }) = card_corner(&geometry, at, areas) else {
+                let Some(Point { x, y }) = card_corner(&geometry, at, areas, 1.0) else {
                     assert!(width < 800.0, "a laptop has room");
                     continue;
                 };
