@@ -59,9 +59,9 @@ pageTest("The seven logs of Figure 7 fit beside the panel", { viewport: { width:
 pageTest("A log that has fallen behind shows where it ends", { ...LAPTOP, fragment: "#s=default&t=3000000" }, async ({ page }) => {
   await choose(page, "node-3", "Crash");
   await goTo(page, 4_000);
-  const fold = page.getByRole("gridcell", { name: "entries 1 to 19 of node-3" });
-  await fold.waitFor();
-  assert.ok(await isInSight(fold));
+  const end = page.getByRole("gridcell", { name: "entry 19 of node-3" });
+  await end.waitFor();
+  assert.ok(await isInSight(end));
 });
 
 pageTest("A reload keeps the break-points", { ...LAPTOP, ...AFTER_COMMIT }, async ({ page }) => {

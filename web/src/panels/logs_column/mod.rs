@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg, MemberChange, Selection};
+use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg, MemberChange, PageView, Selection};
 use mini_raft_presenter::panels::experiment::view::has_experiments;
 use mini_raft_presenter::panels::network::view::NODES_MAX;
 use mini_raft_presenter::session::{Feature, PageSession};
@@ -56,10 +56,16 @@ fn Detail() -> impl IntoView {
     let shows_selection = Memo::new(move |_| shows_message() || shows_inspector());
     let shows_checks =
         move || has_room() && !shows_selection.get() && shared.by_hand.read().checked.is_some();
+    // Below a caption, the note would only repeat what the laboratory's inspector says, and push the data away.
+    let is_told_by_tab = move || {
+        let screen = shared.screen.get();
+        let has_tab = screen.view == PageView::Laboratory && screen.has(Feature::SidePanel);
+        has_tab && screen.narration.is_caption() && matches!(selection.get(), Selection::Node(_))
+    };
     view! {
         <div class="detail">
             <Show when=move || shared.has(Feature::MessageDetails)><SelectedMessage/></Show>
-            <Footer has_note=Signal::derive(move || !shows_selection.get() && !shows_checks())/>
+            <Footer has_note=Signal::derive(move || !shows_selection.get() && !shows_checks() && !is_told_by_tab())/>
             <Show when=shows_checks><LastChecked/></Show>
             <Show when=shows_inspector><Inspector/></Show>
         </div>
