@@ -109,16 +109,16 @@ function places() {
 
 for (const viewport of [{ width: 1280, height: 650 }, { width: 1180, height: 700 }]) {
   pageTest(`No tab of the laboratory overlaps or moves anything at ${viewport.width} pixels`, { viewport, fragment: "#s=default&t=0" }, async ({ page }) => {
-    const tabs = await page.getByRole("tab").all();
-    assert.equal(tabs.length, 6);
+    const opened = new Set();
     const faults = [];
     for (const name of ["default", ...SCENARIOS]) {
       await page.evaluate((link) => (location.hash = link), `s=${name}&t=1530000&view=laboratory`);
       await frame(page);
       await frame(page);
       const before = await page.evaluate(places);
-      for (const tab of tabs) {
+      for (const tab of await page.getByRole("tab").all()) {
         await tab.click();
+        opened.add(await tab.getAttribute("id"));
         await frame(page);
         const place = `${name}, ${await tab.textContent()}`;
         const found = [...(await page.evaluate(overlaps)), ...(await page.evaluate(panelOverlaps))];
@@ -126,6 +126,7 @@ for (const viewport of [{ width: 1280, height: 650 }, { width: 1180, height: 700
         assert.deepEqual(await page.evaluate(places), before, place);
       }
     }
+    assert.equal(opened.size, 6);
     assert.deepEqual(faults, []);
   });
 }
