@@ -5,10 +5,10 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
 import { eventually, pageTest } from "./harness.mjs";
-import { useTool } from "./page-actions.mjs";
+import { becomes, useTool } from "./page-actions.mjs";
 
-const storageOf = async (release) =>
-  JSON.parse(await readFile(new URL(`../data/released/${release}/local-storage.json`, import.meta.url), "utf8"));
+const storageOf = async (release, kind = "local") =>
+  JSON.parse(await readFile(new URL(`../data/released/${release}/${kind}-storage.json`, import.meta.url), "utf8"));
 
 const STORAGE = await storageOf("09daaf4");
 
@@ -36,6 +36,7 @@ for (const [name, storage, { number, lesson, progress, state }] of [
   ["bacc30bc", await storageOf("bacc30bc"), { ...BEGUN, number: 2, lesson: "02_committed" }],
   ["f18b11ec", await storageOf("f18b11ec"), { ...BEGUN, number: 2, lesson: "02_committed" }],
   ["12dad978", await storageOf("12dad978"), { ...BEGUN, number: 2, lesson: "02_committed" }],
+  ["4b97220c", await storageOf("4b97220c"), { ...BEGUN, number: 2, lesson: "02_committed" }],
 ]) {
   pageTest(`The storage of a released version opens whole: ${name}`, { open: false }, async ({ page, openPage }) => {
     await page.addInitScript((items) => {
@@ -61,6 +62,21 @@ for (const [name, storage, { number, lesson, progress, state }] of [
     await eventually(page, "the step at which the student left", (hash) => location.hash === hash, `#lesson=${number}.${at + 1}`);
   });
 }
+
+// In Play, three servers were crashed and the last crash was undone. In the lecture, node-3 was crashed.
+pageTest("The bookmarks of 4b97220c open with what can be redone", { open: false, firstVisit: true }, async ({ page, openPage }) => {
+  await page.addInitScript((items) => {
+    for (const [key, value] of Object.entries(items)) sessionStorage.setItem(key, value);
+  }, await storageOf("4b97220c", "session"));
+  await openPage("#view=play");
+  for (const name of ["node-0", "node-1"]) await becomes(page, name, { role: "down" });
+  assert.equal(await page.locator('[data-role="down"]').count(), 2);
+  await page.keyboard.press("Control+Shift+Z");
+  await becomes(page, "node-2", { role: "down" });
+  await page.getByRole("button", { name: /Teach by hand/ }).click();
+  await becomes(page, "node-3", { role: "down" });
+  assert.equal(await page.locator('[data-role="down"]').count(), 1);
+});
 
 for (const [fragment, hooks] of [
   ["#lesson=0", ["kv"]],
