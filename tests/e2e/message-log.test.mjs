@@ -68,8 +68,9 @@ pageTest("The library has an example, which a reload keeps", async ({ page }) =>
 });
 
 pageTest("A log has a story, with the names of its servers", { firstVisit: true }, async ({ page }) => {
-  await drop(page, [...LINES, JSON.stringify({ t_us: 50_000, ev: "crash", node: "bob" })].join("\n"));
+  await drop(page, [LINES[0], JSON.stringify({ t_us: 1_000, ev: "pause", node: "cy" }), JSON.stringify({ t_us: 2_000, ev: "resume", node: "cy" }), ...LINES.slice(1)].join("\n"));
   await page.locator("summary", { hasText: "Story" }).click();
-  await page.locator(".story li", { hasText: "bob crashes." }).getByRole("button").click();
-  await page.locator('[data-line="10"]').waitFor();
+  await page.locator(".story li", { hasText: "The rule one-vote-per-term is broken." }).waitFor();
+  await page.locator(".story li", { hasText: "cy pauses." }).getByRole("button").click();
+  await page.locator('[data-line="2"]').waitFor();
 });

@@ -99,7 +99,7 @@ pageTest("The description heads the story, and a coming key moment leads there",
   assert.ok(await isInSight(moment));
 });
 
-pageTest("On a phone, the description stands above the logs", { viewport: { width: 360, height: 640 }, fragment: "#s=commit_figure8_old_term_not_counted&t=1000" }, async ({ page }) => {
+pageTest("On a phone, the description stays with the logs", { viewport: { width: 360, height: 640 }, fragment: "#s=commit_figure8_old_term_not_counted&t=1000" }, async ({ page }) => {
   const description = await page.locator(".hint:visible").boundingBox();
-  assert.ok(description.y < (await page.locator(".logs").boundingBox()).y);
+  assert.ok(description.y < (await page.getByRole("tablist").boundingBox()).y);
 });

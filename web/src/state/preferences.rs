@@ -144,8 +144,7 @@ impl Preferences {
         {
             prefs.theme.set(theme);
         }
-        // The selection is not stored, so the inspector would have nothing to show.
-        if let Some(tab) = read_stored("tab").filter(|tab| tab != tab::INSPECTOR) {
+        if let Some(tab) = read_stored("tab") {
             prefs.tab.set(tab);
         }
         if let Some(letters) = read_stored("overlays") {
@@ -170,7 +169,12 @@ impl Preferences {
             store("theme", theme.name());
             set_root_attribute("data-theme", Some(theme.name()));
         });
-        effect(move || store("tab", &self.tab.read()));
+        effect(move || {
+            // A selection opens the inspector, and does not outlast the visit.
+            if *self.tab.read() != tab::INSPECTOR {
+                store("tab", &self.tab.read());
+            }
+        });
         effect(move || store("overlays", &self.overlays.get().letters()));
         effect(move || {
             let text = serde_json::to_string(&*self.author_form.read()).unwrap_or_default();

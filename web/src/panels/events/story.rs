@@ -31,7 +31,7 @@ pub fn Story() -> impl IntoView {
 
     let run_id = run.view(Refresh::Event, |session| session.run().id());
     effect(move || {
-        run_id.track();
+        run_id.get();
         has_scrolled_away.set(false);
     });
     // The notes of the last lines appear later than these, and need room too.
@@ -42,7 +42,7 @@ pub fn Story() -> impl IntoView {
     });
     let followed_to = StoredValue::new(None);
     effect(move || {
-        present.track();
+        present.get();
         is_pointed_at.track();
         request_animation_frame(move || {
             if let Some(scroller) = scroller.try_get_untracked().flatten()

@@ -1,4 +1,4 @@
-//! The description of a scenario, which heads the story. Where that is out of sight, it stands above the logs.
+//! The description of a scenario, which heads the story. Where that is out of sight, it stands with the logs.
 
 use leptos::prelude::*;
 use mini_raft_presenter::msg::PlaybackMsg;

@@ -84,15 +84,14 @@ fn log_of(session: &PageSession, node: usize) -> Vec<(String, CellProof)> {
 
 #[test]
 fn the_story_of_a_log_counts_no_votes_and_no_entries() {
-    let mut log = Log::broken();
-    log.add(json!({"ev": "crash", "node": "b"}));
-    log.add(json!({"ev": "restart", "node": "b"}));
-    let mut session = opened(&log);
-    session.update(PlaybackMsg::Seek { at_us: u64::MAX });
-    let told = told(&session);
-    assert_eq!(told[0], "node-0 leads term 1.");
-    assert!(told[1].starts_with("Matching kept is violated."), "{told:?}");
-    assert_eq!(told[2..], ["node-1 crashes.", "node-1 restarts."]);
+    let mut log = Log::clean();
+    log.add(json!({"ev": "crash", "node": "c"}));
+    log.add(json!({"ev": "restart", "node": "c"}));
+    log.append(0, &json!([{"term": 1, "command": "x"}]), true);
+    log.append(2, &json!([]), false);
+    let expected =
+        ["node-0 leads term 1.", "node-2 crashes.", "node-2 restarts.", "The rule matching-kept is broken."];
+    assert_eq!(told(&opened(&log)), expected);
 }
 
 #[test]

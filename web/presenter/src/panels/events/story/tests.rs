@@ -134,11 +134,11 @@ fn a_lecture_has_a_story() {
     assert!(told(&session).iter().any(|line| line.starts_with("node-1 wins term 2")), "{:?}", told(&session));
 }
 
-/// Returns a run in which the visitor writes so many times, twenty times a second.
-fn busy(writes: u64) -> PageSession {
-    let write = r#""do": "set", "client": "you", "key": "city", "value": "Oslo""#;
-    let steps: Vec<String> =
-        (0..writes).map(|step| format!(r#"{{"at_ms": {}, {write}}}"#, 1_000 + 50 * step)).collect();
+/// Returns a run in which the leader hands over so many times, ten times a second.
+fn churn(transfers: u64) -> PageSession {
+    let step =
+        |number| format!(r#"{{"at_ms": {}, "do": "transfer", "to": "follower"}}"#, 1_000 + 100 * number);
+    let steps: Vec<String> = (0..transfers).map(step).collect();
     let text = format!(
         r#"{{"version": 1, "name": "test", "nodes": 3, "steps": [{}], "config": {{{THESIS}}}, "until_ms": 600000}}"#,
         steps.join(",")
@@ -148,8 +148,8 @@ fn busy(writes: u64) -> PageSession {
 
 #[test]
 fn a_long_story_lists_its_latest_lines_unless_somebody_reads_earlier_ones() {
-    let mut session = busy(400);
-    run_to(&mut session, 9_000);
+    let mut session = churn(200);
+    run_to(&mut session, 9_099);
     let read = story(&session, None);
     assert_eq!((read.lines.len(), read.has_earlier), (PAST_MAX, true));
     run_to(&mut session, 20_000);
@@ -161,12 +161,12 @@ fn a_long_story_lists_its_latest_lines_unless_somebody_reads_earlier_ones() {
 
 #[test]
 fn a_forgotten_past_is_told_again_when_the_user_goes_back() {
-    let mut session = busy(2_000);
-    run_to(&mut session, 101_000);
+    let mut session = churn(1_400);
+    run_to(&mut session, 141_000);
     assert!(session.run().story().0[0].event.at.0 > 10_000_000);
     run_to(&mut session, 1_001);
     let told = told(&session);
     assert!(told[0].contains("wins term"), "{told:?}");
-    assert_eq!(told.last().map(String::as_str), Some("You ask to set “city” to “Oslo”."));
+    assert!(told[1].contains("begins to hand over"), "{told:?}");
     assert!(!story(&session, None).has_earlier);
 }

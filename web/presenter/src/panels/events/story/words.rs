@@ -173,6 +173,10 @@ fn single(node: &str, event: &Event, kind: RunKind) -> Words {
             format!("It covers the log up to entry {}.", last_included.index),
         ),
         EventKind::Fault(Command::Partition { groups }) => split(groups),
+        // The card beside the story has the proof.
+        EventKind::Violation(violation) if kind == RunKind::MessageLog => {
+            plain(format!("The rule {} is broken.", violation.property))
+        }
         EventKind::Violation(violation) => {
             noted(format!("{}.", text::brief_event(event)), finding(&violation.detail))
         }
