@@ -41,7 +41,7 @@ pub struct Heading {
     pub title: String,
     /// The previous knowledge that it requires: 0 for none, 1 for how elections and logs work, and 2 for the paper.
     pub level: usize,
-    /// The name of each scenario in the library, and what one sees in it.
+    /// The name of each scenario in the library, and what one sees in it. The page also describes its run so.
     #[serde(default)]
     pub library: Vec<(String, String)>,
     /// The questions about it.

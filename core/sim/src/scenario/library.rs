@@ -1,7 +1,8 @@
 //! The scenarios that come with the program: the files of `scenarios/`.
 //!
 //! A new one has the fields `name`, `about`, `expect`, and `moments` at which the page pauses. Its name goes into the
-//! list in this file, and below the heading that it belongs to in `core/course/src/faq/questions.json`. Then
+//! list in this file, and below the heading that it belongs to in `core/course/src/faq/questions.json`, with the
+//! short description that the page shows. Then
 //! `MINI_RAFT_UPDATE=1 cargo test -p mini-raft-tests --test suite determinism::` writes its hash.
 
 use super::Scenario;

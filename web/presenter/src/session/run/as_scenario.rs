@@ -1,8 +1,9 @@
 //! Compares a run with the scenario that began it, and writes it as a scenario.
 
-use mini_raft_core::scenario::{Check, Expect, KeyMoment, Scenario, Step, limits};
+use mini_raft_core::scenario::{Check, Expect, KeyMoment, Scenario, Step, library, limits};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
+use mini_raft_course::faq::headings;
 use mini_raft_course::typed_logs::TypedNames;
 
 use super::ActiveRun;
@@ -11,10 +12,12 @@ use crate::text;
 impl ActiveRun {
     /// Returns the description of the scenario. It is empty if steps were left out, because it then no longer applies.
     pub fn description(&self) -> String {
-        if has_all_steps(&self.scenario, self.timeline()) {
-            crate::session::without_old_count(self, TypedNames::strip(&self.scenario.about))
-        } else {
-            String::new()
+        if !has_all_steps(&self.scenario, self.timeline()) {
+            return String::new();
+        }
+        match self.library_index.and_then(line_in_library) {
+            Some(line) => line.to_owned(),
+            None => crate::session::without_old_count(self, TypedNames::strip(&self.scenario.about)),
         }
     }
 
@@ -40,6 +43,14 @@ impl ActiveRun {
     pub(crate) fn is_original_until(&self, until: Micros) -> bool {
         is_as_written(&self.scenario, self.timeline(), until)
     }
+}
+
+/// Returns the words on the card of a scenario of the library. They are shorter than its `about`, and can be corrected
+/// without changing the hash of its trace.
+fn line_in_library(position: usize) -> Option<&'static str> {
+    let wanted = library().get(position)?.stem;
+    let mut lines = headings().iter().flat_map(|heading| &heading.library);
+    lines.find(|(stem, _)| stem == wanted).map(|(_, line)| line.as_str())
 }
 
 /// Returns a scenario that reproduces the run byte for byte. It has the setup of the run, and all steps of the scenario
