@@ -42,9 +42,17 @@ pageTest("Without the rule of Figure 8, the run goes on until somebody is harmed
   }
   await card.getByText(/This breaks a guarantee: state machine safety/i).waitFor();
   await eventually(page, "the last card is in sight", () => {
-    const [card, form] = [".case-cards > li:last-child", ".requests"].map((part) => document.querySelector(part).getBoundingClientRect());
-    return card.top >= 0 && card.bottom <= form.top + 1;
+    const card = document.querySelector(".case-cards > li:last-child");
+    const { x, width, top, bottom } = card.getBoundingClientRect();
+    return [top + 2, bottom - 2].every((y) => card.contains(document.elementFromPoint(x + width / 2, y)));
   });
+});
+
+pageTest("A laptop shows the whole card beside the logs, and the menu names the run in words", { viewport: { width: 1366, height: 650 }, fragment: "#break=log-up-to-date&view=laboratory" }, async ({ page }) => {
+  await eventually(page, "three cards", () => document.querySelectorAll(".case-cards li").length === 3);
+  const [last, logs, bar] = await Promise.all([".case-cards > li:last-child", ".logs", ".foot"].map((part) => page.locator(part).boundingBox()));
+  assert.ok(logs.y >= 0 && last.x >= logs.x + logs.width && last.y + last.height <= bar.y, JSON.stringify({ last, logs, bar }));
+  assert.match(await page.locator("select.scenario option:checked").textContent(), /^May a server whose log lacks entries/);
 });
 
 pageTest("The worker finds a run that lacks two rules", { fragment: "#break=one-vote-per-term,commit-majority" }, async ({ page }) => {

@@ -81,7 +81,7 @@ pageTest("The diagram marks a stale lease read, and shows the value that it shou
   // The violation has paused the run, and is selected.
   await paused(page);
   const status = page.locator(".diagram-status");
-  await status.getByText('came to "old" and should have seen "new"').waitFor();
+  await status.getByText('got "old", but should have got "new"').waitFor();
   await status.getByText("answered on a lease").waitFor();
   assert.equal(await page.locator(".diagram-names text").count(), 7, "five nodes and two clients");
 });

@@ -7,6 +7,8 @@
 use mini_raft_core::counterexample::Aim;
 use mini_raft_core::scenario::Scenario;
 
+use crate::msg::YOU;
+
 /// The name of Play's scenario, and its description for each script of its client.
 pub(crate) const PLAY: &str = "Five servers keep the same data";
 pub(crate) const ABOUT_CITIES: &str = "Five servers run Raft as the paper describes it, without PreVote and \
@@ -17,6 +19,8 @@ pub(crate) const ABOUT_NAMES: &str = "Five servers run Raft as the paper describ
 const BY_HAND: &str = "By hand";
 /// The end of the name of a scenario whose settings were changed.
 const CHANGED: &str = ", changed";
+/// The beginning of the name of a counterexample.
+const WITHOUT: &str = "Without ";
 /// The end of the name of a counterexample that aims at harm.
 const HARMED: &str = ": somebody is harmed";
 /// The word in a description after which a time in milliseconds is a moment.
@@ -62,6 +66,12 @@ pub(crate) fn aim(counterexample: &Scenario) -> Aim {
     if counterexample.name.ends_with(HARMED) { Aim::Harm } else { Aim::Law }
 }
 
+/// Whether a scenario has the name of a counterexample, which contains the id of a rule that it leaves out.
+pub(crate) fn is_counterexample(scenario: &Scenario) -> bool {
+    let Some(rest) = scenario.name.strip_prefix(WITHOUT) else { return false };
+    scenario.setup.without.iter().any(|rule| rest.starts_with(rule.name()))
+}
+
 /// Whether the time that follows this part of a description is a moment, and no duration.
 pub(crate) fn introduces_moment(before: &str) -> bool {
     let Some(before) = before.strip_suffix(' ') else { return false };
@@ -72,6 +82,9 @@ pub(crate) fn introduces_moment(before: &str) -> bool {
 /// Makes the finding of a check readable. Traces write an entry as `3@2`, which becomes `entry 3 of term 2`. The client
 /// `you` is the user, so `you's` becomes `your`.
 pub(crate) fn finding(detail: &str) -> String {
+    if let Some(read) = wrong_read(detail) {
+        return read;
+    }
     let mut text = String::with_capacity(detail.len() + 32);
     for word in detail.split_inclusive(' ') {
         if word.trim_end() == YOURS {
@@ -91,6 +104,17 @@ pub(crate) fn finding(detail: &str) -> String {
     text
 }
 
+/// Rewords the finding that a read is not linearizable. The order of the earlier writes is left to the diagram.
+fn wrong_read(detail: &str) -> Option<String> {
+    let (key, rest) = detail.strip_prefix("Of ")?.split_once("\": ")?;
+    let (client, rest) = rest.split_once("'s request ")?;
+    let (_, rest) = rest.split_once(" (get) came to ")?;
+    let (value, rest) = rest.split_once(" and should have seen ")?;
+    let expected = rest.split_once(" The order that explains").map_or(rest, |(expected, _)| expected);
+    let client = if client == YOU { "You" } else { client };
+    Some(format!("{client} read the key {key}\" and got {value}, but should have got {expected}"))
+}
+
 fn is_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
@@ -107,7 +131,20 @@ mod tests {
         for wanted in [Aim::Law, Aim::Harm] {
             let all = Vec::from_iter(Rule::ALL.iter().filter_map(|rule| stored(*rule, wanted)));
             assert!(!all.is_empty() && all.iter().all(|scenario| aim(scenario) == wanted), "{wanted:?}");
+            assert!(all.iter().all(is_counterexample));
         }
+    }
+
+    #[test]
+    fn a_stale_read_is_told_in_plain_words() {
+        let mut session = crate::session::PageSession::new(1.0);
+        session.update(crate::msg::Msg::OpenLink("#s=read_lease_beyond_drift_bound&t=3000000".to_owned()));
+        let checks = session.run().timeline().present().checks();
+        let (_, violation) = checks.violations().first().expect("the read is stale");
+        assert_eq!(
+            finding(&violation.detail),
+            "c2 read the key \"k\" and got \"old\", but should have got \"new\"."
+        );
     }
 
     #[test]

@@ -60,6 +60,9 @@ fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
                 <Tile name="Leaders" view of=|view| view.leaders/>
                 <Tile name="Followers" view of=|view| view.followers/>
                 <Tile name="Candidates" view of=|view| view.candidates/>
+                <Show when=move || view.read().pre_candidates != 0>
+                    <Tile name="Pre-candidates" view of=|view| view.pre_candidates/>
+                </Show>
                 <Show when=move || view.read().without_vote != 0>
                     <Tile name="Without a vote" view of=|view| view.without_vote/>
                 </Show>

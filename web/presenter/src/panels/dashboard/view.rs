@@ -36,8 +36,8 @@ pub struct Overview {
     pub followers: usize,
     /// Running nodes without a vote: learners, nodes that are not members, and those that have lost their disks.
     pub without_vote: usize,
-    /// Running candidates and pre-candidates.
     pub candidates: usize,
+    pub pre_candidates: usize,
     /// Nodes that are crashed, paused or cut off. One that is cut off also counts in its role.
     pub unreachable: usize,
     /// The highest term of any node.
@@ -270,7 +270,8 @@ pub fn overview(analysis: Analysis) -> Overview {
             NodeState::Leader => overview.leaders += 1,
             NodeState::Follower if view.member == MemberKind::Voter => overview.followers += 1,
             NodeState::Follower => overview.without_vote += 1,
-            NodeState::Candidate | NodeState::PreCandidate => overview.candidates += 1,
+            NodeState::Candidate => overview.candidates += 1,
+            NodeState::PreCandidate => overview.pre_candidates += 1,
             NodeState::Down | NodeState::Unheard | NodeState::Paused | NodeState::Silent => {
                 overview.unreachable += 1;
                 continue;
@@ -388,6 +389,15 @@ mod tests {
             (leader_row.state, leader_row.term, leader_row.commit, leader_row.log),
             ("leader", 1, 1, 1)
         );
+    }
+
+    #[test]
+    fn a_pre_candidate_is_not_counted_as_a_candidate() {
+        let (mut sample, leader) = TestRun::with_leader();
+        sample.isolate(NodeId((leader.0 + 1) % 5));
+        sample.run_for(1_000);
+        let view = overview(sample.analysis());
+        assert_eq!((view.candidates, view.pre_candidates), (0, 1));
     }
 
     #[test]

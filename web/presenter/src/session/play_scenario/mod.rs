@@ -14,6 +14,7 @@ use super::run::ActiveRun;
 use crate::analysis::requests::SCRIPTED_CLIENT;
 use crate::i18n::translate;
 use crate::links::fragment::ScriptedRequests;
+use crate::panels::counterexample;
 use crate::stored_english::{self, GivenName};
 use crate::tr;
 
@@ -102,6 +103,9 @@ pub(crate) fn without_old_count(run: &ActiveRun, words: &str) -> String {
 pub(super) fn run_name(run: &ActiveRun) -> String {
     if run.library_index.is_some() || run.faq_entry.is_some() {
         return translate(&run.scenario.name).to_owned();
+    }
+    if stored_english::is_counterexample(&run.scenario) {
+        return counterexample::strings::title(&run.scenario.setup.without);
     }
     let stored = without_old_count(run, &run.scenario.name);
     let Some((given, is_changed)) = GivenName::read(&stored) else { return stored };

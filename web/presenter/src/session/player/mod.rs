@@ -466,13 +466,15 @@ impl Player {
     fn stop_at_breakpoint(&mut self, breakpoint: &Breakpoint, event: &Event, result_was_shown: bool) {
         self.stop_after(event);
         self.is_result_shown = result_was_shown;
-        let lines = vec![text::event(event)];
         let notice = if matches!(breakpoint.when, BreakCondition::Broken) {
+            // The list of checks opens with the details, unless the page shows them already.
+            let lines = vec![tr!("{event}.", event = text::brief_event(event))];
             NoticeView::new(Tone::Bad, tr!("Paused by a break-point: when any check fails."), lines)
         } else {
             // Only the laboratory sets other break-points.
             let condition = in_english(|| text::breakpoints::label(breakpoint));
             let title = format!("Paused by a break-point: when {condition}.");
+            let lines = vec![text::event(event)];
             NoticeView { english: vec![title.clone()], ..NoticeView::new(Tone::Plain, title, lines) }
         };
         self.notices.show_pause_reason(notice);
