@@ -37,7 +37,8 @@ pageTest("Keys lead from a leader back to the timeout that started its election,
   const { name } = await leader(page);
   await page.keyboard.press(name.at(-1));
   await eventually(page, "the leader is told of", () => /Why is node-\d the leader|not committed yet/.test(document.querySelector(".why b")?.textContent));
-  await inspector(page).getByRole("button", { name: "state", exact: true }).click();
+  await inspector(page).locator("summary").filter({ hasText: `Why is ${name} the leader?` }).click();
+  await inspector(page).locator("details[open]").getByRole("button", { name: "See how it came about" }).click();
   await inspectorSays(page, `${name} becomes the leader`);
   const chain = page.getByRole("region", { name: "How it came about" });
   await chain.getByText("It began by itself: a timer ran out.").waitFor();
@@ -102,7 +103,7 @@ pageTest("The inspector says which nodes the vote requests of an isolated node d
   await select(page, name);
   await page.keyboard.press("Escape");
   await page.locator(`[data-node="${name}"]`).click();
-  const question = inspector(page).locator("summary").filter({ hasText: `Why does ${name} not stand for election` });
+  const question = inspector(page).locator("summary").filter({ hasText: "What became of its requests for pre-votes?" });
   await question.click();
   await stepUntil(page, "the request is lost", () => document.querySelector(".inspector").innerText.includes("The request did not reach node-"));
 });

@@ -79,6 +79,17 @@ pageTest("The inspector shows a node's state with the names of the paper", AFTER
   await panel.getByText(`Leader of term ${term}`).first().waitFor();
 });
 
+pageTest("A laptop shows the reason and the whole state of a leader, and marks each term once", { viewport: { width: 1366, height: 650 }, fragment: "#s=commit_figure8_old_term_not_counted&t=109000" }, async ({ page }) => {
+  await page.locator('[data-node="node-0"]').click();
+  await page.locator(".inspector .peers").waitFor();
+  const [reason, peers, bar] = await Promise.all([".inspector .why", ".inspector .peers", ".foot"].map((part) => page.locator(part).boundingBox()));
+  assert.ok(reason.y > 0 && reason.y < peers.y && peers.y + peers.height <= bar.y, JSON.stringify({ reason, peers, bar }));
+  const underlined = await page.locator(".inspector [data-glossary]").evaluateAll((terms) =>
+    terms.filter((term) => term.checkVisibility() && getComputedStyle(term).textDecorationColor !== "rgba(0, 0, 0, 0)").map((term) => term.dataset.glossary));
+  assert.ok(underlined.includes("majority") && !underlined.includes("commit-index"), underlined.join());
+  assert.deepEqual(underlined, [...new Set(underlined)]);
+});
+
 pageTest("The events panel lists an election, and a click on it shows its cause", AFTER_ELECTION, async ({ page }) => {
   const { name, term } = await leader(page);
   await tab(page, "Events");

@@ -37,7 +37,10 @@ pub use pointer::{
     handler_of, is_finger, is_main_button, lets_host_scroll, may_scroll_host, position_in_handler,
 };
 pub use scroll::{MoreBelow, scroll_into_view};
-pub use sentence::{around, explained, explained_with, is_long, named, node_name, sentence};
+pub use sentence::{
+    TermIds, around, explained, explained_except, explained_with, is_long, named, node_name, sentence,
+    terms_of,
+};
 pub use size::watch_size;
 pub use slider::{Slider, SliderScale};
 pub use term::{Term, glossary_tooltip};

@@ -35,9 +35,23 @@ pub fn explained(text: impl AsRef<str>) -> AnyView {
     explained_with(text.as_ref(), &untranslated)
 }
 
+/// Terms of the glossary, by their ids.
+pub type TermIds = Vec<&'static str>;
+
+/// Like [`explained`], but the `known` terms stay plain, because a text above has marked them.
+pub fn explained_except(known: &[&str], text: &str) -> AnyView {
+    marked(text, literals_and_terms(known, text), &untranslated)
+}
+
+/// Returns the terms that are marked so far: the `known` ones, and those that this text adds.
+pub fn terms_of(known: &[&'static str], text: &str) -> TermIds {
+    let added = literals_and_terms(known, text).into_iter().filter_map(|(_, term)| Some(term?.id));
+    known.iter().copied().chain(added).collect()
+}
+
 /// Like [`explained`], but `literal` shows the names, keys, values and code.
 pub fn explained_with(text: &str, literal: &dyn Fn(String) -> AnyView) -> AnyView {
-    marked(text, literals_and_terms(text), literal)
+    marked(text, literals_and_terms(&[], text), literal)
 }
 
 /// Shows a message with this element in place of its one named value.
@@ -52,12 +66,12 @@ pub fn around(message: &'static str, element: impl IntoView + 'static) -> AnyVie
 /// The bytes of a literal, or of a term and its definition.
 type Mark = (Range<usize>, Option<&'static Definition>);
 
-/// Returns where a text has literals (names, keys, values and code), and where it first uses each term of the glossary,
-/// in the order of the text.
-fn literals_and_terms(text: &str) -> Vec<Mark> {
+/// Returns where a text has literals (names, keys, values and code), and where it first uses each term of the glossary
+/// that is not `known`, in the order of the text.
+fn literals_and_terms(known: &[&str], text: &str) -> Vec<Mark> {
     let mut marks: Vec<Mark> = literals(text).into_iter().map(|range| (range, None)).collect();
     for glossary::Mention { range, definition } in glossary::mentions(text) {
-        if marks.iter().any(|(_, earlier)| *earlier == Some(definition)) {
+        if known.contains(&definition.id) || marks.iter().any(|(_, earlier)| *earlier == Some(definition)) {
             continue;
         }
         let position = marks.partition_point(|(other, _)| other.end <= range.start);
@@ -139,7 +153,7 @@ mod tests {
     use super::literals_and_terms;
 
     fn found(text: &str) -> Vec<(&str, Option<&str>)> {
-        let marks = literals_and_terms(text).into_iter();
+        let marks = literals_and_terms(&[], text).into_iter();
         marks.map(|(range, definition)| (&text[range], definition.map(|it| it.id))).collect()
     }
 

@@ -96,7 +96,7 @@ impl<'a> Analysis<'a> {
 
     /// Whether the run waits after each move.
     pub fn is_by_hand(self) -> bool {
-        self.move_began_at.is_some()
+        self.lecture.is_some()
     }
 
     /// Returns a server, unless it is down.

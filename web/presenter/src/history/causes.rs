@@ -14,6 +14,7 @@ use mini_raft_core::raft::{Body, Fact, Index, Message, NodeId, RoleName, RoleRea
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
 
 use super::past_events::Past;
+use super::silence::{faults_behind, is_quorum_lost};
 
 /// Maximum number of events in a [`CausesView`], including the selected one.
 const EVENTS_MAX: usize = 400;
@@ -47,6 +48,8 @@ pub enum RootCause {
     Client,
     /// A user or a step of the scenario did it.
     Person,
+    /// A leader heard from no majority, and no fault is known to be behind that.
+    Silence,
     /// Real nodes report what happens, but not what caused it.
     Unreported,
     /// The chain does not contain the next cause: it is no longer remembered, or the chain has its maximum length.
@@ -92,6 +95,7 @@ pub fn chain<'a>(past: Past<'a>, event: &'a Event) -> Chain<'a> {
         (EventKind::Send { from: Endpoint::Client(_), .. }, None) => RootCause::Client,
         (kind, None) if is_user_action(kind) => RootCause::Person,
         (EventKind::Fact(Fact::ElectionTimedOut { .. }), None) => RootCause::Timer,
+        (kind, None) if is_quorum_lost(kind) => RootCause::Silence,
         (_, None) if past.is_recording => RootCause::Unreported,
         // The simulator names every cause except a timer.
         (_, None) => RootCause::Timer,
@@ -183,19 +187,21 @@ pub fn cause_of<'a>(past: Past<'a>, event: &Event) -> Option<&'a Event> {
                 |fact| matches!(fact, Fact::Committed { to: up_to, .. } if up_to >= to),
             )
         }),
+        (kind, _) if is_quorum_lost(kind) => faults_behind(past, event).first().copied(),
         _ => step_before(past, event).find(|sibling| explains(&sibling.kind, &event.kind)),
     };
     fact.or_else(|| past.event(event.cause?))
 }
 
-/// Returns all direct causes of an event: first the main one, then any other answers that were counted, or the fault
-/// that stopped a message.
+/// Returns all direct causes of an event: first the main one, then any other answers that were counted, or the
+/// faults that stopped messages.
 pub fn contributing_events<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event> {
     let mut contributors: Vec<&Event> = cause_of(past, event).into_iter().collect();
     let further: Vec<&Event> = match (&event.kind, event.node) {
         (EventKind::Fact(Fact::RoleChanged { why, .. }), Some(node)) => match why {
             RoleReason::PreVoteWon { .. } => votes(past, node, event.seq, RoleName::PreCandidate),
             RoleReason::ElectionWon { .. } => votes(past, node, event.seq, RoleName::Candidate),
+            RoleReason::QuorumLost { .. } => faults_behind(past, event),
             _ => Vec::new(),
         },
         (EventKind::Fact(Fact::Committed { to, holders, .. }), _) => {
@@ -267,7 +273,7 @@ fn sender(past: Past, event: &Event) -> Option<NodeId> {
 
 /// Returns the event that is to blame for a lost message: the cut of its link, the crash of its receiver, or the
 /// command that dropped it or made the network lose messages.
-fn cause_of_loss<'a>(past: Past<'a>, lost: &Event) -> Option<&'a Event> {
+pub(super) fn cause_of_loss<'a>(past: Past<'a>, lost: &Event) -> Option<&'a Event> {
     let EventKind::Drop { from, to, why, .. } = &lost.kind else { return None };
     let mut faults = past.important.milestones().rev().filter(|event| event.seq < lost.seq);
     match (why, from, to) {
@@ -295,7 +301,7 @@ pub fn cut_of<'a>(past: Past<'a>, from: NodeId, to: NodeId) -> Option<&'a Event>
 }
 
 /// Returns whether a command cuts this direction of a link.
-fn cuts(done: &Command, from: NodeId, to: NodeId) -> bool {
+pub(super) fn cuts(done: &Command, from: NodeId, to: NodeId) -> bool {
     let ends = (Target::Node(from), Target::Node(to));
     match done {
         Command::Cut { from, to, both } => (*from, *to) == ends || (*both && (*to, *from) == ends),

@@ -7,6 +7,7 @@ pub mod event_filter;
 pub mod important_events;
 pub mod past_events;
 pub mod related_events;
+pub(crate) mod silence;
 pub(crate) mod story_events;
 pub mod timeline_summary;
 pub mod writes;

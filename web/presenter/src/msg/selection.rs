@@ -71,8 +71,6 @@ pub enum FieldName {
     Log,
     /// The end of the log on disk.
     Synced,
-    /// The role.
-    State,
     CommitIndex,
     LastApplied,
     /// The leader's `next_index` for this follower.

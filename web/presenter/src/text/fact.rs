@@ -17,6 +17,9 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
         Fact::ElectionTimedOut { leader: None } => {
             plain(tr!("{node} times out, because it has not heard from a leader"))
         }
+        Fact::RoleChanged { term, why: why @ RoleReason::QuorumLost { .. }, .. } => {
+            detailed(tr!("{node} steps down in term {term}"), reason(why))
+        }
         Fact::RoleChanged { from, to, term, why } => {
             let change = match (to, from == to) {
                 (RoleName::Leader, _) => tr!("{node} becomes the leader of term {term}"),
@@ -262,13 +265,13 @@ fn reason(why: &RoleReason) -> String {
             tr!("it told {heir} to take over, and that began term {term}")
         }
         RoleReason::LeaderDiscovered { leader } => tr!("{leader} leads this term"),
+        // Old recordings do not say who is missing.
         RoleReason::QuorumLost { heard, needed, missing, .. } if missing.as_slice().is_empty() => {
-            tr!("within an election timeout it heard from {heard}, itself included; a majority is {needed}")
+            tr!("it has recently heard from only {heard} of the voters, and needs {needed}")
         }
         RoleReason::QuorumLost { heard, needed, missing, .. } => tr!(
-            "within an election timeout it heard from {heard}, itself included, and not from {missing}; a majority \
-             is {needed}",
-            missing = names(missing.as_slice())
+            "it has recently heard from only {heard} of {voters} voters, and needs {needed}",
+            voters = *heard as usize + missing.as_slice().len()
         ),
         RoleReason::Removed { index } => {
             tr!("the configuration of entry {index} is committed without it")

@@ -14,7 +14,7 @@ use mini_raft_presenter::shared::Property;
 use mini_raft_presenter::{t, text, tr, trn};
 
 use crate::state::{Refresh, tab, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
-use crate::ui::{CloseButton, EnglishNote, For, explained};
+use crate::ui::{CloseButton, EnglishNote, For, explained, explained_except, terms_of};
 
 /// Shows the badge and the list.
 #[component]
@@ -101,7 +101,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
             </p>
             <p class="checks-why" hidden=move || why_harmless.read().is_empty()>{move || explained(why_harmless.get())}</p>
             <ul class="checks-properties">
-                {move || view.read().properties.iter().map(property).collect_view()}
+                {move || properties(&view.read().properties)}
             </ul>
             <p hidden=move || view.read().undecided == 0>{move || undecided(view.read().undecided)}</p>
         </div>
@@ -139,8 +139,19 @@ fn Violation(violation: ViolationView) -> impl IntoView {
     }
 }
 
+/// The safety properties. The list marks each term of the glossary once.
+fn properties(all: &[(Property, Option<bool>)]) -> impl IntoView + use<> {
+    let mut known = Vec::new();
+    let mut items = Vec::new();
+    for &(one, holds) in all {
+        items.push(property(one, holds, &known));
+        known = terms_of(&known, translate(one.about()));
+    }
+    items
+}
+
 /// A safety property in the list. `holds` is `None` if the page cannot judge it.
-fn property(&(property, holds): &(Property, Option<bool>)) -> impl IntoView + use<> {
+fn property(property: Property, holds: Option<bool>, known: &[&str]) -> impl IntoView + use<> {
     // The context is part of the key of each translation, so rewording it would lose them.
     let state = match holds {
         None => t!("law of Raft" => "not judged"),
@@ -151,9 +162,9 @@ fn property(&(property, holds): &(Property, Option<bool>)) -> impl IntoView + us
         <li data-property=property.name() data-holds=holds.map(|holds| holds.to_string())>
             <span class="checks-mark" role="img" aria-label=state>{sign(holds)}</span>
             <div>
-                <b>{explained(text::property(property.name()))}</b>
+                <b>{text::property(property.name())}</b>
                 <span class="checks-section">{translate(property.section())}</span>
-                <p>{explained(translate(property.about()))}</p>
+                <p>{explained_except(known, translate(property.about()))}</p>
                 {holds.is_none().then(|| view! { <p>{t!("Not judged here: the page does not see the requests of other clients.")}</p> })}
             </div>
         </li>

@@ -1,10 +1,9 @@
 //! The fields of the selected item. Each field is highlighted for a moment when its value changes.
 
 use leptos::prelude::*;
-use mini_raft_presenter::graphics::scale::fraction;
 use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::msg::{FieldName, Follow, NodeField, SelectionMsg};
-use mini_raft_presenter::panels::inspector::view::{FieldView, InspectorView, PeerRow};
+use mini_raft_presenter::panels::inspector::view::{FieldView, InspectorView, PeerRow, Section};
 use mini_raft_presenter::text::glossary;
 
 use crate::state::{deduplicated, use_dispatcher};
@@ -12,10 +11,14 @@ use crate::ui::{For, Term, explained, node_name, sentence};
 
 /// The fields of the inspector's section with this title.
 #[component]
-pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl IntoView {
+pub(super) fn Fields(
+    view: Signal<InspectorView>,
+    of: fn(&InspectorView) -> &[Section],
+    section: &'static str,
+) -> impl IntoView {
     let fields = Memo::new(move |_| {
         let view = view.read();
-        let section = view.sections.iter().find(|candidate| candidate.title == section);
+        let section = of(&view).iter().find(|candidate| candidate.title == section);
         section.map(|section| section.fields.clone()).unwrap_or_default()
     });
     let jump_count = deduplicated(move || view.read().jump_count);
@@ -31,8 +34,8 @@ pub(super) fn Fields(view: Signal<InspectorView>, section: &'static str) -> impl
 
 /// Identifies each field by its name, and by the number of earlier fields with that name.
 ///
-/// So a field keeps its elements when others appear before it. The name alone is not enough, because a key of the state
-/// machine may have another field's name.
+/// So a field keeps its elements when others appear before it. The name alone is not enough, because a section may
+/// have it twice, such as a link with two messages of a kind.
 fn field_keys(fields: &[FieldView]) -> Vec<(String, usize)> {
     let mut keys = Vec::with_capacity(fields.len());
     for (position, field) in fields.iter().enumerate() {
@@ -55,8 +58,6 @@ fn FieldRow(jump_count: Signal<u64>, name: String, field: Signal<FieldView>) -> 
             view! { <FieldButton field attr:data-glossary=id attr:data-meaning=meaning>{sentence(name)}</FieldButton> }
                 .into_any()
         }
-        // A key of the state machine is the user's own word, even if it is spelled like a term of the glossary.
-        None if field.read_untracked().is_key => sentence(name),
         None => explained(name),
     };
     let watched = watch(jump_count, move || field.read().value.clone());
@@ -65,7 +66,7 @@ fn FieldRow(jump_count: Signal<u64>, name: String, field: Signal<FieldView>) -> 
         if is_explained.get() { explained(&watched.read().value) } else { sentence(&watched.read().value) }
     };
     view! {
-        <dt translate=field.read_untracked().is_key.then_some("no")>{name}</dt>
+        <dt>{name}</dt>
         <dd data-hue=move || field.read().term.and_then(hue) data-changed=move || watched.read().mark()>
             {value}
         </dd>
@@ -119,11 +120,9 @@ where
     })
 }
 
-/// A table with the `next_index` and `match_index` of each follower, and how much of the leader's log the follower
-/// holds.
+/// A table with the `match_index` and `next_index` that a leader has for each follower.
 #[component]
-pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
-    let leader = view.read_untracked().node().unwrap_or_default();
+pub(super) fn Peers(view: Signal<InspectorView>, leader: u32) -> impl IntoView {
     let jump_count = deduplicated(move || view.read().jump_count);
     let nodes = move || view.read().peers.iter().map(|peer| peer.node).collect::<Vec<_>>();
     let row = move |node| {
@@ -134,11 +133,9 @@ pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
         <table class="peers">
             <thead>
                 <tr>
-                    <th scope="col">"node"</th>
-                    <th translate="no" scope="col"><Term id="match-index"/></th>
-                    <th translate="no" scope="col"><Term id="next-index"/></th>
-                    <th scope="col">"is sent"</th>
-                    <th scope="col">"in flight"</th>
+                    <th scope="col">"As the leader"</th>
+                    <th translate="no" scope="col"><i class="match-mark"></i><Term id="match-index"/></th>
+                    <th translate="no" scope="col"><i class="next-mark"></i><Term id="next-index"/></th>
                 </tr>
             </thead>
             <tbody>
@@ -148,8 +145,7 @@ pub(super) fn Peers(view: Signal<InspectorView>) -> impl IntoView {
     }
 }
 
-/// The row of the follower `node`: its two indexes, a bar for the part of the leader's log that it holds, and how the
-/// leader sends to it, with the number of messages in flight.
+/// The row of the follower `node`.
 #[component]
 fn Peer(jump_count: Signal<u64>, leader: u32, node: u32, row: Signal<PeerRow>) -> impl IntoView {
     let index_button = |name, of: fn(&PeerRow) -> u64| {
@@ -160,21 +156,13 @@ fn Peer(jump_count: Signal<u64>, leader: u32, node: u32, row: Signal<PeerRow>) -
             </FieldButton>
         }
     };
-    let held_fraction = move |row: &PeerRow| fraction(row.match_index as f64, row.last_index as f64);
-    let held_percent = move || format!("{:.1}", 100.0 * held_fraction(&row.read()));
     view! {
         <tr>
-            <th translate="no" scope="row">{node_name(node)}</th>
-            <td class="peers-match">
-                {index_button(FieldName::MatchIndex(node), |row| row.match_index)}
-                <svg viewBox="0 0 100 3" preserveAspectRatio="none" aria-hidden="true">
-                    <rect class="peers-all" width={100} height={3}></rect>
-                    <rect class="peers-held" height="3" width=held_percent></rect>
-                </svg>
-            </td>
+            <th scope="row">
+                <span translate="no">{node_name(node)}</span>" "<small>{move || row.read().note.clone()}</small>
+            </th>
+            <td>{index_button(FieldName::MatchIndex(node), |row| row.match_index)}</td>
             <td>{index_button(FieldName::NextIndex(node), |row| row.next_index)}</td>
-            <td>{move || row.read().mode}</td>
-            <td>{move || row.read().inflight}</td>
         </tr>
     }
 }

@@ -1,4 +1,4 @@
-//! The inspector: the selected item with its fields, and the reasons for its state.
+//! The inspector: the reasons for the state of the selected item, and its fields.
 
 mod fields;
 mod message;
@@ -9,7 +9,9 @@ use leptos::prelude::*;
 use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::msg::{ClusterMsg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::inspector::view;
-use mini_raft_presenter::panels::inspector::view::{InspectorView, LinkSettings, Why, inspector_view};
+use mini_raft_presenter::panels::inspector::view::{
+    InspectorView, LinkSettings, Section, Why, inspector_view,
+};
 use mini_raft_presenter::session::PageSession;
 use mini_raft_presenter::{i18n, t};
 
@@ -17,7 +19,10 @@ use self::fields::{Fields, Peers};
 pub use self::message::SelectedMessage;
 use self::message::forecast_box;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_inspect, use_run, use_shared};
-use crate::ui::{For, LinkSliders, explained, glossary_tooltip, named, scroll_into_view, sentence};
+use crate::ui::{
+    For, LinkSliders, TermIds, explained, explained_except, glossary_tooltip, named, scroll_into_view,
+    sentence, terms_of,
+};
 
 #[component]
 pub fn Inspector() -> impl IntoView {
@@ -30,17 +35,19 @@ pub fn title(session: &PageSession) -> String {
     view::title(session.world(), session.selection.current())
 }
 
-/// Everything about the selected item: its state if it is a server, why it is as it is, the controls if it is a link, the
-/// chain of its causes, further questions, its other fields, and related events.
+/// Everything about the selected item: why it is as it is, the controls if it is a link, the chain of its causes,
+/// further questions, its fields, and related events. A term of the glossary is marked only where it first appears.
 #[component]
 fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    // The keys contain the subject. So another subject gets new elements, and none of its values is marked as changed.
-    let questions = move || {
-        let view = view.read();
-        view.more.iter().map(|why| (view.subject, why.question.clone())).collect::<Vec<_>>()
-    };
     let heading = Memo::new(move |_| view.read().heading.clone());
+    let heading_terms = Memo::new(move |_| terms_of(&[], &heading.read()));
+    let why = deduplicated(move || view.read().why.clone().unwrap_or_default());
+    let main_terms = Memo::new(move |_| {
+        let why = why.read();
+        let rule = why.rule.map_or("", |rule| rule.rule);
+        terms_of(&heading_terms.read(), &[&why.question, &why.answer, rule].join("\n"))
+    });
     let forecast = Memo::new(move |_| view.read().forecast.clone());
     let link = Memo::new(move |_| view.read().link.map(|link| (link.from, link.to)));
     // The buttons for both directions are rebuilt only when another link is selected.
@@ -48,47 +55,45 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     view! {
         <div class="inspector" data-hue=move || view.read().term.and_then(hue)>
             <h2 class="inspector-heading" hidden=move || heading.read().is_empty()>{move || explained(heading.get())}</h2>
-            <Sections view is_raft_state=true/>
             {move || forecast.get().map(forecast_box)}
             <Show when=move || view.read().why.is_some()>
-                <MainQuestion why=deduplicated(move || view.read().why.clone().unwrap_or_default())/>
+                <MainQuestion heading_terms why/>
             </Show>
             {move || link.get().map(|(from, to)| view! { <Link view from to/> })}
             {move || first_direction.get().map(|_| view! { <Directions view/> })}
             <Show when=move || view.read().chain.is_some()><Chain view/></Show>
-            <Show when=move || !view.read().more.is_empty()>
-                <div class="why-more">
-                    <For each=questions key=Clone::clone let((_, question))>
-                        <Question view question/>
-                    </For>
-                </div>
+            <Questions view known=main_terms is_what_if=false/>
+            <Sections view class="raft-state" of=|view| &view.state/>
+            <Show when=move || !view.read().peers.is_empty()>
+                <For each=move || view.read().node() key=|leader| *leader let:leader><Peers view leader/></For>
             </Show>
-            <Sections view is_raft_state=false/>
+            <Questions view known=main_terms is_what_if=true/>
+            <Sections view class="other-fields" of=|view| &view.sections/>
             <Show when=move || !view.read().related.is_empty()><Related view/></Show>
             <button class="close" type="button" aria-label=t!("Close") on:click=move |_| dispatcher.select(Selection::Nothing)>"×"</button>
         </div>
     }
 }
 
-/// The groups of fields that are the state of Figure 2, or all others.
+/// Groups of fields.
 #[component]
-fn Sections(view: Signal<InspectorView>, is_raft_state: bool) -> impl IntoView {
+fn Sections(
+    view: Signal<InspectorView>,
+    class: &'static str,
+    of: fn(&InspectorView) -> &[Section],
+) -> impl IntoView {
+    // The keys contain the subject. So another subject gets new elements, and none of its values is marked as changed.
     let sections = Memo::new(move |_| {
         let view = view.read();
-        view.sections
-            .iter()
-            .filter(|part| part.is_raft_state == is_raft_state)
-            .map(|part| (view.subject, part.title, part.note, part.has_peers))
-            .collect::<Vec<_>>()
+        of(&view).iter().map(|part| (view.subject, part.title, part.note)).collect::<Vec<_>>()
     });
     view! {
         <Show when=move || !sections.read().is_empty()>
-            <div class="inspector-sections" class:raft-state=is_raft_state>
-                <For each=move || sections.get() key=|part| *part let((_, title, note, has_peers))>
-                    <section class="inspector-section" class:has-peers=has_peers>
-                        <h3>{explained(title)}<small>{note}</small></h3>
-                        {has_peers.then(|| view! { <Peers view/> })}
-                        <Fields view section=title/>
+            <div class=class>
+                <For each=move || sections.get() key=|part| *part let((_, title, note))>
+                    <section class="inspector-section">
+                        <h3>{title}<small>{note}</small></h3>
+                        <Fields view of section=title/>
                     </section>
                 </For>
             </div>
@@ -97,19 +102,40 @@ fn Sections(view: Signal<InspectorView>, is_raft_state: bool) -> impl IntoView {
 }
 
 #[component]
-fn MainQuestion(why: Signal<Why>) -> impl IntoView {
+fn MainQuestion(why: Signal<Why>, heading_terms: Memo<TermIds>) -> impl IntoView {
     let question = Memo::new(move |_| why.read().question.clone());
+    let known = Memo::new(move |_| terms_of(&heading_terms.read(), &question.read()));
     view! {
         <div class="why">
-            <b>{move || explained(question.get())}</b>
-            <Explanation why/>
+            <b>{move || explained_except(&heading_terms.read(), &question.read())}</b>
+            <Explanation why known/>
         </div>
+    }
+}
+
+/// The further questions that ask what could happen, or all others.
+#[component]
+fn Questions(view: Signal<InspectorView>, known: Memo<TermIds>, is_what_if: bool) -> impl IntoView {
+    // The keys contain the subject, so that the questions about another one begin closed.
+    let questions = Memo::new(move |_| {
+        let view = view.read();
+        let wanted = view.more.iter().filter(|why| why.is_what_if == is_what_if);
+        wanted.map(|why| (view.subject, why.question.clone())).collect::<Vec<_>>()
+    });
+    view! {
+        <Show when=move || !questions.read().is_empty()>
+            <div class="why-more">
+                <For each=move || questions.get() key=Clone::clone let((_, question))>
+                    <Question view question known/>
+                </For>
+            </div>
+        </Show>
     }
 }
 
 /// A further question. Its answer is hidden until the user opens it.
 #[component]
-fn Question(view: Signal<InspectorView>, question: String) -> impl IntoView {
+fn Question(view: Signal<InspectorView>, question: String, known: Memo<TermIds>) -> impl IntoView {
     let asked = question.clone();
     let title = glossary_tooltip(&question);
     let why = deduplicated(move || {
@@ -118,24 +144,26 @@ fn Question(view: Signal<InspectorView>, question: String) -> impl IntoView {
     view! {
         <details>
             <summary title=title>{sentence(question)}</summary>
-            <Explanation why/>
+            <Explanation why known/>
         </details>
     }
 }
 
-/// An answer, the rule behind it, and a button that leads to the event behind it.
+/// An answer, the rule behind it, and a button that leads to the event behind it. The `known` terms are marked above.
 #[component]
-fn Explanation(why: Signal<Why>) -> impl IntoView {
-    let answer = Memo::new(move |_| why.read().answer.clone());
+fn Explanation(why: Signal<Why>, known: Memo<TermIds>) -> impl IntoView {
+    let words = Memo::new(move |_| why.read().answer.clone());
     let answer = move || {
-        let answer = answer.get();
-        (!answer.is_empty()).then(|| view! { <p>{explained(answer)}</p> })
+        let words = words.read();
+        (!words.is_empty()).then(|| view! { <p>{explained_except(&known.read(), &words)}</p> })
     };
     let rule = Memo::new(move |_| why.read().rule);
     let event = Memo::new(move |_| why.read().event);
+    let known_before_rule = Memo::new(move |_| terms_of(&known.read(), &words.read()));
     let rule = move || {
         rule.get().map(|rule| {
-            view! { <p class="why-rule"><span class="why-section">{rule.section}</span>" "{explained(rule.rule)}</p> }
+            let words = explained_except(&known_before_rule.read(), rule.rule);
+            view! { <p class="why-rule"><span class="why-section">{rule.section}</span>" "{words}</p> }
         })
     };
     let event = move || {

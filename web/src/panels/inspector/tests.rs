@@ -28,35 +28,14 @@ fn node(id: u32, commit_index: u64) -> InspectorView {
             question: "Why is entry 14 not committed yet?".to_owned(),
             answer: "Its leader counts it on 2 of 5 nodes.".to_owned(),
             rule: Some(Clause { section: "§5.3", rule: "A majority holds it." }),
-            event: None,
+            ..Why::default()
         }),
-        sections: vec![
-            Section {
-                title: "In memory",
-                note: "in memory",
-                has_peers: false,
-                is_raft_state: true,
-                fields: vec![
-                    field("commit_index", commit_index.to_string()),
-                    field("last_applied", "13".to_owned()),
-                ],
-            },
-            Section {
-                title: "As the leader",
-                note: "",
-                fields: Vec::new(),
-                has_peers: true,
-                is_raft_state: true,
-            },
-        ],
-        peers: vec![PeerRow {
-            node: 2,
-            next_index: 15,
-            match_index: 13,
-            mode: "entries",
-            inflight: 1,
-            last_index: 14,
-        }],
+        state: vec![Section::new(
+            "In memory",
+            "",
+            vec![field("commit_index", commit_index.to_string()), field("last_applied", "13".to_owned())],
+        )],
+        peers: vec![PeerRow { node: 2, next_index: 15, match_index: 13, note: "2 in flight".to_owned() }],
         ..InspectorView::default()
     }
 }
@@ -67,9 +46,9 @@ async fn a_field_that_changed_is_marked_and_another_subject_is_not() {
     let mounted = Mounted::new(move || view! { <Selected view/> });
     settled().await;
     let text = mounted.root.text_content().unwrap_or_default();
-    assert_eq!(mounted.count(".raft-state + .why"), 1, "the explanation follows the state");
-    assert_eq!(mounted.find(".peers td:last-child").text_content().as_deref(), Some("1"));
-    for part in ["Why is entry 14 not committed yet?", "§5.3", "commit_index", "entries"] {
+    assert_eq!(mounted.count(".why + .raft-state"), 1, "the state follows the explanation");
+    assert_eq!(mounted.find(".peers td:last-child").text_content().as_deref(), Some("15"));
+    for part in ["Why is entry 14 not committed yet?", "§5.3", "commit_index", "2 in flight"] {
         assert!(text.contains(part), "{part} in {text}");
     }
     assert_eq!(mounted.count("[data-changed]"), 0);
@@ -95,13 +74,23 @@ async fn a_field_that_changed_is_marked_and_another_subject_is_not() {
 }
 
 #[wasm_bindgen_test]
+async fn a_term_is_marked_only_where_it_first_appears() {
+    let view = RwSignal::new(node(1, 13));
+    let mounted = Mounted::new(move || view! { <Selected view/> });
+    settled().await;
+    assert_eq!(mounted.count("[data-glossary='leader']"), 1);
+    assert_eq!(mounted.count(".inspector-heading [data-glossary='leader']"), 1);
+    assert_eq!(mounted.count(".why-rule [data-glossary='majority']"), 1);
+}
+
+#[wasm_bindgen_test]
 async fn a_field_keeps_its_element_even_if_another_with_the_same_name_appears() {
     let view = RwSignal::new(node(1, 13));
     let mounted = Mounted::new(move || view! { <Selected view/> });
     settled().await;
     let first = mounted.find("dd");
     view.update(|view| {
-        let fields = &mut view.sections[0].fields;
+        let fields = &mut view.state[0].fields;
         fields.push(FieldView { value: "again".to_owned(), ..fields[0].clone() });
         fields.insert(0, FieldView { name: "new".to_owned(), ..FieldView::default() });
     });
@@ -179,8 +168,6 @@ async fn a_field_is_asked_and_a_further_question_stays_open_while_its_answer_cha
         sections: vec![Section {
             title: "In memory",
             note: "",
-            has_peers: false,
-            is_raft_state: true,
             fields: vec![FieldView {
                 name: "commit_index".to_owned(),
                 value: "13".to_owned(),

@@ -8,6 +8,7 @@ pub(super) fn root(root: RootCause) -> &'static str {
         RootCause::Timer => "It began by itself: a timer ran out.",
         RootCause::Client => "It began with a client.",
         RootCause::Person => "It began by hand, or with a step of the scenario.",
+        RootCause::Silence => "Answers were late or lost. The page knows of no crash or cut behind that.",
         RootCause::Unreported => "How it began is unknown: the nodes did not report its cause.",
         RootCause::Forgotten => "What came before is too long ago to be shown from here.",
     }

@@ -1,5 +1,4 @@
-//! The view model of the inspector: the fields of the selected item, grouped as in Figure 2, and the reasons
-//! for its state.
+//! The view model of the inspector: the reasons for the state of the selected item, and its fields.
 //!
 //! Only what `for_lesson` keeps is translated. The rest stands only in the laboratory's sidebar, which is English.
 
@@ -42,7 +41,9 @@ pub struct InspectorView {
     pub why: Option<Why>,
     /// Further questions, with their answers.
     pub more: Vec<Why>,
-    /// Its fields, in groups.
+    /// The state of a node, in the groups of Figure 2.
+    pub state: Vec<Section>,
+    /// Its other fields, in groups.
     pub sections: Vec<Section>,
     /// The leader's knowledge of the other nodes.
     pub peers: Vec<PeerRow>,
@@ -78,6 +79,8 @@ pub struct Why {
     pub rule: Option<Clause>,
     /// The number of the event behind the answer, if there is one and it is still remembered.
     pub event: Option<u64>,
+    /// Whether it asks what could happen. Such a question stands below the state, so that it cannot push that out of sight.
+    pub is_what_if: bool,
 }
 
 /// A group of fields.
@@ -85,22 +88,14 @@ pub struct Why {
 pub struct Section {
     /// The title: `On disk`.
     pub title: &'static str,
-    /// A short note, such as the paper's name for the group: `persistent state`.
+    /// A short note, which may be empty: `node by node`.
     pub note: &'static str,
     pub fields: Vec<FieldView>,
-    /// Whether it shows [`InspectorView::peers`].
-    pub has_peers: bool,
-    /// Whether it is one of the groups of Figure 2, which stand before the explanations.
-    pub is_raft_state: bool,
 }
 
 impl Section {
     pub fn new(title: &'static str, note: &'static str, fields: Vec<FieldView>) -> Section {
-        Section { title, note, fields, has_peers: false, is_raft_state: false }
-    }
-
-    fn of_raft_state(title: &'static str, note: &'static str, fields: Vec<FieldView>) -> Section {
-        Section { is_raft_state: true, ..Section::new(title, note, fields) }
+        Section { title, note, fields }
     }
 }
 
@@ -109,8 +104,6 @@ impl Section {
 pub struct FieldView {
     /// The name, as in the paper.
     pub name: String,
-    /// Whether the name is a key of the state machine instead.
-    pub is_key: bool,
     pub value: String,
     /// Whether the value is a term of the glossary. Other values may be a user's words.
     pub is_explained: bool,
@@ -128,12 +121,8 @@ pub struct PeerRow {
     pub next_index: u64,
     /// `match_index` of Figure 2.
     pub match_index: u64,
-    /// What the leader sends: `entries`, `a probe`, `a snapshot`.
-    pub mode: &'static str,
-    /// Number of messages with entries in flight to the node.
-    pub inflight: u64,
-    /// The leader's last index, for comparison.
-    pub last_index: u64,
+    /// What is unusual about the leader's messages to it: `gets a snapshot`. Mostly empty.
+    pub note: String,
 }
 
 /// The settings of one direction of a link.
@@ -222,7 +211,7 @@ impl InspectorView {
 
 impl Why {
     fn new(question: impl Into<String>, answer: impl Into<String>, rule: Clause) -> Why {
-        Why { question: question.into(), answer: answer.into(), rule: Some(rule), event: None }
+        Why { question: question.into(), answer: answer.into(), rule: Some(rule), ..Why::default() }
     }
 }
 
@@ -291,7 +280,7 @@ pub fn inspector_view_of(analysis: Analysis, past: Past, selection: Selection) -
             {
                 return InspectorView { subject: Subject::Leader(leader.0), ..view };
             }
-            return leaderless::view(&analysis.outlook());
+            return leaderless::view(analysis);
         }
         Selection::Node(id) => node::view(analysis, past, NodeId(id)),
         Selection::Message(id) => message::view(world, past, id),

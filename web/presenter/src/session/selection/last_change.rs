@@ -31,7 +31,6 @@ pub(super) fn last_change<'a>(world: &World, past: Past<'a>, field: NodeField) -
             matches!(kind, EventKind::Append { .. } | EventKind::Truncate { .. } | EventKind::Snapshot { .. })
         }),
         FieldName::Synced => past.last_on(id, |kind| matches!(kind, EventKind::Sync { .. })),
-        FieldName::State => past.important.last_of(id),
         FieldName::CommitIndex => past.last_on(id, |kind| {
             matches!(kind, EventKind::Fact(Fact::Committed { .. } | Fact::CommitLearnt { .. }))
         }),
@@ -96,7 +95,6 @@ mod tests {
         let asked = [
             (leader, FieldName::CurrentTerm, "becomes a candidate in term 1"),
             (leader, FieldName::VotedFor, "becomes a candidate in term 1"),
-            (leader, FieldName::State, "becomes the leader of term 1"),
             (leader, FieldName::CommitIndex, "commits entry 2"),
             (leader, FieldName::LastApplied, "applies entry 2"),
             (leader, FieldName::Synced, "has its log on disk up to 2"),

@@ -2,6 +2,7 @@
 
 use mini_raft_core::raft::{Clause, Fact, Node, NodeId, RoleReason, Switchable, VoteRefusal};
 use mini_raft_core::sim::DropReason;
+use mini_raft_core::time::Micros;
 
 use super::Why;
 use crate::analysis::campaign::{Campaign, Reply, Round};
@@ -32,9 +33,9 @@ pub(super) fn why_not_won(campaign: &Campaign) -> Option<Why> {
     let Campaign { node, pre_vote, term, began, ended, round } = campaign;
     let question = match (pre_vote, ended) {
         (false, Some(_)) => format!("Why did {node} not win the election of term {term}?"),
-        (false, None) => format!("Why has {node} not won the election of term {term} yet?"),
+        (false, None) => "What became of its requests for votes?".to_owned(),
         (true, Some(_)) => format!("Why did {node} not stand for election in term {term}?"),
-        (true, None) => format!("Why does {node} not stand for election in term {term} yet?"),
+        (true, None) => "What became of its requests for pre-votes?".to_owned(),
     };
     let replies = match round {
         Some(round) => replies(round, *pre_vote),
@@ -103,9 +104,14 @@ pub(super) fn election_rule() -> Clause {
     RoleReason::ElectionWon { votes: 0, needed: 0 }.clause()
 }
 
-/// Explains why a follower does not lead. Returns `None` if it only waits for a leader, or if its timer is unknown.
-pub(super) fn why_follower(node: &Node<Switchable>, following: Following) -> Option<Why> {
-    let timeout = node.election_timer().map(|timer| text::span(timer.deadline - timer.started_at));
+/// Explains why a follower does not lead. Returns `None` if it only waits for a leader, or if the answer needs its
+/// election `timeout`, and it has none.
+pub(super) fn why_follower(
+    node: &Node<Switchable>,
+    following: Following,
+    timeout: Option<Micros>,
+) -> Option<Why> {
+    let timeout = timeout.map(text::span);
     let (answer, rule) = match following {
         Following::NoLeader => return None,
         Following::Paused => ("It is paused, so it can start no election.".to_owned(), FOLLOWS),
@@ -156,7 +162,6 @@ pub(super) fn silence(leader: NodeId, follower: NodeId, silence: Silence) -> Str
 mod tests {
     use mini_raft_core::raft::Term;
     use mini_raft_core::sim::{Event, EventKind};
-    use mini_raft_core::time::Micros;
 
     use super::*;
 

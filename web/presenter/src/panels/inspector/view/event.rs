@@ -39,9 +39,8 @@ pub(super) const STARTS: Clause =
 /// Returns the view of an event, or `None` if it is no longer remembered.
 pub(super) fn view(past: Past, seq: u64) -> Option<InspectorView> {
     let event = past.event(seq)?;
-    let mut fields = vec![FieldView::new("time", text::moment(event.at))];
-    if let Some(node) = event.node {
-        fields.push(FieldView::new("node", node));
+    let mut fields = Vec::new();
+    if event.node.is_some() {
         fields.push(FieldView::of_term("current_term", event.term));
     }
     fields.push(FieldView::new("number", event.seq));

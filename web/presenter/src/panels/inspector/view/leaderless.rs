@@ -4,6 +4,7 @@ use mini_raft_core::raft::{Clause, Fact, VoteRefusal};
 use mini_raft_course::what_if::ballot::Ballot;
 
 use super::{InspectorView, Why, campaign};
+use crate::analysis::Analysis;
 use crate::analysis::leaderless::{Outlook, Stuck};
 use crate::analysis::tally::Quorum;
 use crate::analysis::votes::Votes;
@@ -15,9 +16,9 @@ const MAJORITY: Clause = Clause {
 };
 
 /// Returns the view while there is no leader.
-pub(super) fn view(outlook: &Outlook) -> InspectorView {
+pub(super) fn view(analysis: Analysis) -> InspectorView {
     let starts = Fact::ElectionTimedOut { leader: None }.clause();
-    let (heading, question, answer, rule) = match outlook {
+    let (heading, question, answer, rule) = match &analysis.outlook() {
         Outlook::TooSlow(slow) => {
             let votes = slow.round_trip.as_millis_f64();
             let timer = slow.timeout.as_millis_f64();
@@ -27,6 +28,10 @@ pub(super) fn view(outlook: &Outlook) -> InspectorView {
             );
             ("Messages are too slow", "Why do elections fail?", answer, starts)
         }
+        Outlook::Waiting { .. } if analysis.is_by_hand() => {
+            let answer = "Nothing, until the next move: in a run by hand, no timer runs out by itself.";
+            ("Nobody leads at the moment", "What happens now?", answer.to_owned(), starts)
+        }
         Outlook::Waiting { first } => {
             let waits = "No node asks for votes yet. The first whose election timer runs out will do so.";
             let answer =
@@ -34,8 +39,11 @@ pub(super) fn view(outlook: &Outlook) -> InspectorView {
             ("Nobody leads at the moment", "What happens now?", answer, starts)
         }
         Outlook::Election(tallies) => {
-            let again = "If nobody gets enough, they ask again once their timers run out.".to_owned();
-            let answer = text::sentences(tallies.iter().map(vote_count).chain([again]));
+            let mut all: Vec<String> = tallies.iter().map(vote_count).collect();
+            if !analysis.is_by_hand() {
+                all.push("If nobody gets enough, they ask again once their timers run out.".to_owned());
+            }
+            let answer = text::sentences(all);
             ("An election is under way", "Who will lead?", answer, campaign::election_rule())
         }
         Outlook::Stuck(stuck) => {

@@ -55,6 +55,7 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
             answer: sent.and_then(|event| reason(past, event)).unwrap_or_default(),
             rule: None,
             event: sent.map(|event| event.seq),
+            ..Why::default()
         }),
         sections: vec![
             Section::new("Fields", "in the paper's words", fields),

@@ -1,19 +1,18 @@
-//! The inspector of a node: persistent state, volatile state, leader state, state machine, storage.
+//! The inspector of a node: why it is in its state, the fields of Figure 2, and whatever is unusual about it.
 
 use mini_raft_core::raft::{
     EntryId, Fact, HardState, Log, Node, NodeId, ProgressState, RoleName, Switchable, Term, VoteRefusal,
 };
 use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
+use mini_raft_core::time::Micros;
 
 use super::{FieldView, InspectorView, Past, PeerRow, Section, Why, campaign, entry, event, what_if};
 use crate::analysis::Analysis;
 use crate::analysis::role::{LostLeadership, Origin, following};
 use crate::history::related_events::{first_open, reason};
+use crate::history::silence::faults_behind;
 use crate::msg::FieldName;
 use crate::{t, text, tr};
-
-/// Maximum number of listed keys of the state machine. Any others are only counted.
-const KEYS_MAX: usize = 8;
 
 /// Returns the view of a node, or `None` if there is no such node.
 pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<InspectorView> {
@@ -36,29 +35,26 @@ pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<Inspect
             view.heading = "Down: only its disk is left".to_owned();
             view.term = Some(current_term.0);
             let fields = persistent_fields(id, current_term, voted_for, machine.disk().log());
-            view.sections.push(Section::of_raft_state("On disk", "persistent state", fields));
+            view.state.push(Section::new("On disk", "", fields));
         }
         Some(node) => {
             view.heading = heading(machine.status(), node);
             view.term = Some(node.current_term().0);
-            view.sections.push(persistent_section(world, node));
-            view.sections.push(volatile_section(analysis, node));
-            if node.role() == RoleName::Leader {
-                view.peers = peers(node);
-                let section =
-                    Section::of_raft_state("As the leader", "what it knows of the others", Vec::new());
-                view.sections.push(Section { has_peers: true, ..section });
-            }
-            view.sections.push(state_machine_section(machine));
+            let fields = persistent_fields(id, node.current_term(), node.voted_for(), node.log());
+            view.state = vec![Section::new("On disk", "", fields), volatile_section(analysis, node)];
+            view.peers = peers(node);
+            view.sections.push(members_section(world, node));
             view.more.extend(why_leader(analysis, past, machine));
             view.more.extend(analysis.last_campaign(node).and_then(|last| campaign::why_not_won(&last)));
-            view.more
-                .extend(following(world, machine).and_then(|reason| campaign::why_follower(node, reason)));
+            if let Some(reason) = following(world, machine) {
+                view.more.extend(campaign::why_follower(node, reason, election_timeout(analysis, node)));
+            }
             view.more.push(what_if::could_win(world, machine));
             view.more.push(what_if::would_lose(world, machine));
         }
     }
     view.sections.push(storage_section(world, machine));
+    view.sections.retain(|section| !section.fields.is_empty());
     Some(view)
 }
 
@@ -89,11 +85,9 @@ fn persistent_fields(id: NodeId, term: Term, voted_for: Option<NodeId>, log: &Lo
     ]
 }
 
-fn persistent_section(world: &World, node: &Node<Switchable>) -> Section {
-    let mut fields = persistent_fields(node.id(), node.current_term(), node.voted_for(), node.log());
-    let synced = node.durable_index().min(node.log().last().index);
-    fields.push(FieldView::new("synced up to", synced).of_node(node.id(), FieldName::Synced));
-    // The voters are listed only if not every node is one, or while the configuration changes.
+/// Lists the members, if not every node is a voter, or while the configuration changes.
+fn members_section(world: &World, node: &Node<Switchable>) -> Section {
+    let mut fields = Vec::new();
     let configuration = node.configuration();
     if configuration.voters().len() < world.machines().len() || configuration.is_joint() {
         fields.push(FieldView::new("voters", text::names(configuration.voters())));
@@ -104,86 +98,71 @@ fn persistent_section(world: &World, node: &Node<Switchable>) -> Section {
     if !configuration.learners().is_empty() {
         fields.push(FieldView::new("learners", text::names(configuration.learners())));
     }
-    Section::of_raft_state("On disk", "persistent state", fields)
+    Section::new("Members", "", fields)
 }
 
 fn volatile_section(analysis: Analysis, node: &Node<Switchable>) -> Section {
     let mut fields = vec![
-        FieldView { is_explained: true, ..FieldView::new("state", node.role()) }
-            .of_node(node.id(), FieldName::State),
-        FieldView::new("leader", text::or_none(node.leader())),
         FieldView::new("commit_index", node.commit_index()).of_node(node.id(), FieldName::CommitIndex),
         FieldView::new("last_applied", node.last_applied()).of_node(node.id(), FieldName::LastApplied),
     ];
-    if let RoleName::Candidate | RoleName::PreCandidate = node.role() {
-        let votes = analysis.votes(node);
-        let name = if votes.pre_vote { "pre-votes" } else { "votes" };
-        fields.push(FieldView::new(name, text::names(&votes.counted())));
-        fields.push(FieldView::new("needed", votes.quorum.needed));
-        let refused_by: Vec<NodeId> = node.votes_denied().collect();
-        fields.push(FieldView::new("refused by", text::names(&refused_by)));
+    if let Some(timeout) = election_timeout(analysis, node) {
+        fields.push(FieldView::new("timeout", text::span(timeout)));
     }
-    if let Some(timer) = node.election_timer() {
-        fields.push(FieldView::new("election timeout", text::span(timer.deadline - timer.started_at)));
+    Section::new("In memory", "", fields)
+}
+
+/// Returns the present election timeout of a node, if it is known. In a run by hand, no timer runs out by itself.
+fn election_timeout(analysis: Analysis, node: &Node<Switchable>) -> Option<Micros> {
+    if analysis.is_by_hand() {
+        return None;
     }
-    Section::of_raft_state("In memory", "volatile state", fields)
+    node.election_timer().map(|timer| timer.deadline - timer.started_at)
 }
 
 /// Returns a row for each node to which a leader sends its log.
 fn peers(node: &Node<Switchable>) -> Vec<PeerRow> {
     node.progress()
-        .map(|(id, progress)| {
-            let (mode, inflight) = match &progress.state {
-                ProgressState::Probe { sent } => ("a probe", u64::from(*sent)),
-                ProgressState::Replicate { inflight } => ("entries", inflight.len() as u64),
-                ProgressState::Snapshot { .. } => ("a snapshot", 1),
-            };
-            PeerRow {
-                node: id.0,
-                next_index: progress.next_index.0,
-                match_index: progress.match_index.0,
-                mode,
-                inflight,
-                last_index: node.log().last().index.0,
-            }
+        .map(|(id, progress)| PeerRow {
+            node: id.0,
+            next_index: progress.next_index.0,
+            match_index: progress.match_index.0,
+            note: peer_note(&progress.state),
         })
         .collect()
 }
 
-fn state_machine_section(machine: &Machine) -> Section {
-    let kv = machine.kv();
-    let mut fields: Vec<FieldView> = kv
-        .into_iter()
-        .flat_map(|kv| kv.iter())
-        .take(KEYS_MAX)
-        .map(|(key, value)| FieldView { is_key: true, ..FieldView::new(&**key, format!("“{value}”")) })
-        .collect();
-    match kv.map_or(0, |kv| kv.len()) {
-        _ if machine.needs_view() => fields.push(FieldView::new("keys from its snapshot", "?")),
-        0 => fields.push(FieldView::new("no keys", "")),
-        keys if keys > KEYS_MAX => fields.push(FieldView::new("more keys", keys - KEYS_MAX)),
-        _ => {}
+/// Says what is unusual about the messages to a follower. One that waits for its answer is not.
+fn peer_note(state: &ProgressState) -> String {
+    match state {
+        ProgressState::Probe { .. } => "is probed".to_owned(),
+        ProgressState::Replicate { inflight } if inflight.len() > 1 => {
+            format!("{} in flight", inflight.len())
+        }
+        ProgressState::Replicate { .. } => String::new(),
+        ProgressState::Snapshot { .. } => "needs a snapshot".to_owned(),
     }
-    Section::new("State machine", "", fields)
 }
 
-/// Lists the unsynced writes and the snapshot, and then whatever is unusual about this machine.
+/// Lists whatever is unusual about this machine and its disk.
 fn storage_section(world: &World, machine: &Machine) -> Section {
     let disk = machine.disk();
+    let mut fields = Vec::new();
+    if let Some(node) = machine.node()
+        && node.durable_index() < node.log().last().index
+    {
+        fields
+            .push(FieldView::new("synced up to", node.durable_index()).of_node(node.id(), FieldName::Synced));
+    }
     let waiting = disk.pending().count();
-    let snapshot = match disk.snapshot() {
-        Some(snapshot) => {
-            let bytes = text::plural(snapshot.data.len() as u64, "byte", "bytes");
-            format!("up to {}, {bytes}", entry_id(snapshot.last_included))
-        }
-        None => "none".to_owned(),
-    };
-    let unsynced = match disk.first_unsynced() {
-        Some(first) => format!("{waiting}, log from {first} on"),
-        None => waiting.to_string(),
-    };
-    let mut fields =
-        vec![FieldView::new("writes not synced", unsynced), FieldView::new("snapshot", snapshot)];
+    if waiting > 0 {
+        fields.push(FieldView::new("writes not synced", waiting));
+    }
+    if let Some(snapshot) = disk.snapshot() {
+        let bytes = text::plural(snapshot.data.len() as u64, "byte", "bytes");
+        fields
+            .push(FieldView::new("snapshot", format!("up to {}, {bytes}", entry_id(snapshot.last_included))));
+    }
     if machine.status() == Status::Paused {
         let messages = text::plural(machine.waiting() as u64, "message", "messages");
         fields.push(FieldView::new("waiting for it", messages));
@@ -198,7 +177,7 @@ fn storage_section(world: &World, machine: &Machine) -> Section {
     if (min, max) != world.setup().disk.sync {
         fields.push(FieldView::new("a sync takes", format!("{} to {}", text::span(min), text::span(max))));
     }
-    Section::new("Storage", "its disk", fields)
+    Section::new("Storage", "", fields)
 }
 
 /// Formats the id of a log entry as a value: `17 (term 3)`, or `0` if there is none.
@@ -209,8 +188,7 @@ fn entry_id(id: EntryId) -> String {
 fn log_range(log: &Log) -> String {
     let first = log.first_index();
     let last = log.last().index;
-    let entries = if first == last { format!("{first} … {last}") } else { text::range(first, last) };
-    if log.snapshot_id().index.0 == 0 { entries } else { format!("{entries}, after a snapshot") }
+    if first == last { format!("{first} … {last}") } else { text::range(first, last) }
 }
 
 /// Returns the main question about a node, with its answer. `None` if the node has not reported its state yet.
@@ -241,11 +219,24 @@ fn why_leadership_ended(past: Past, LostLeadership { leader, term, event }: Lost
     explained_by(format!("Why did {leader} stop leading term {term}?"), past, event)
 }
 
-/// Answers a question with an event, its time and its rule.
+/// Answers a question with an event, its time and its rule. If a leader steps down in it, the fault behind that follows.
 fn explained_by(question: String, past: Past, event: &Event) -> Why {
-    let answer =
-        text::sentences([text::event(event), tr!("That was at {time}.", time = text::moment(event.at))]);
-    Why { question, answer, rule: event::rule(past, event), event: Some(event.seq) }
+    let mut all = vec![text::event(event), tr!("That was at {time}.", time = text::moment(event.at))];
+    if let Some(fault) = faults_behind(past, event).first() {
+        // Translators: {fault} is a whole sentence, such as "node-1 crashes."
+        all.push(tr!(
+            "The cause, at {time}: {fault}",
+            time = text::moment(fault.at),
+            fault = text::event(fault)
+        ));
+    }
+    Why {
+        question,
+        answer: text::sentences(all),
+        rule: event::rule(past, event),
+        event: Some(event.seq),
+        ..Why::default()
+    }
 }
 
 /// Explains the state of a node by the event that led to it.

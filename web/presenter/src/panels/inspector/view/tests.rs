@@ -17,7 +17,7 @@ fn inspect(sample: &TestRun, selection: Selection) -> InspectorView {
 }
 
 fn value(view: &InspectorView, section: &str, name: &str) -> Option<String> {
-    let section = view.sections.iter().find(|candidate| candidate.title == section)?;
+    let section = view.state.iter().chain(&view.sections).find(|candidate| candidate.title == section)?;
     section.fields.iter().find(|field| field.name == name).map(|field| field.value.clone())
 }
 
@@ -31,16 +31,36 @@ fn a_leader_shows_its_state_in_the_sections_of_figure_2() {
     let view = inspect(&sample, Selection::Node(leader.0));
     assert_eq!(title(sample.world(), Selection::Node(leader.0)), leader.to_string());
     assert_eq!(view.heading, "Leader of term 1");
-    let titles: Vec<&str> = view.sections.iter().map(|section| section.title).collect();
-    assert_eq!(titles, ["On disk", "In memory", "As the leader", "State machine", "Storage"]);
+    let titles: Vec<&str> = view.state.iter().map(|section| section.title).collect();
+    assert_eq!(titles, ["On disk", "In memory"]);
+    assert_eq!(view.sections, [], "nothing is unusual");
     assert_eq!(value(&view, "On disk", "current_term").as_deref(), Some("1"));
     assert_eq!(value(&view, "On disk", "voted_for"), Some(leader.to_string()));
     assert_eq!(value(&view, "On disk", "log").as_deref(), Some("1 … 2"));
     assert_eq!(value(&view, "In memory", "commit_index").as_deref(), Some("2"));
-    assert_eq!(value(&view, "State machine", "city").as_deref(), Some("“Oslo”"));
     assert_eq!(view.peers.len(), 4);
-    assert!(view.peers.iter().all(|peer| (peer.next_index, peer.match_index) == (3, 2)));
+    assert!(
+        view.peers.iter().all(|peer| (peer.next_index, peer.match_index) == (3, 2) && peer.note.is_empty())
+    );
     assert!(answer(&view).contains("becomes the leader of term 1: it has 3 votes, and needs 3."));
+}
+
+#[test]
+fn a_leader_shows_its_storage_and_its_messages_where_they_are_unusual() {
+    let (mut sample, leader) = TestRun::with_leader();
+    let down = other_than(leader, 1);
+    sample.crash(down);
+    sample.set("city", "Oslo");
+    sample.run_until(|world| world.leading().is_some_and(|node| node.waits_for_disk()));
+    let view = inspect(&sample, Selection::Node(leader.0));
+    assert_eq!(value(&view, "Storage", "synced up to").as_deref(), Some("1"));
+    assert_eq!(value(&view, "Storage", "writes not synced").as_deref(), Some("1"));
+    sample.run_for(100);
+    sample.set("city", "Rome");
+    sample.run_for(100);
+    let view = inspect(&sample, Selection::Node(leader.0));
+    assert_eq!(view.sections, []);
+    assert!(view.peers.iter().all(|peer| peer.note.is_empty() == (peer.node != down.0)), "{:?}", view.peers);
 }
 
 /// Lesson 1 sends students there.
@@ -255,9 +275,9 @@ fn an_event_says_its_rule_its_cause_and_what_it_led_to() {
 #[test]
 fn the_changing_fields_of_a_node_link_to_their_last_change() {
     let (sample, leader) = TestRun::with_leader();
-    let sections = inspect(&sample, Selection::Node(other_than(leader, 1).0)).sections;
+    let sections = inspect(&sample, Selection::Node(other_than(leader, 1).0)).state;
     let fields = sections.iter().flat_map(|section| &section.fields);
-    assert_eq!(fields.filter(|field| field.last_change_of.is_some()).count(), 7);
+    assert_eq!(fields.filter(|field| field.last_change_of.is_some()).count(), 5);
 }
 
 /// A node that is cut off asks for pre-votes, and its requests reach no other node.
@@ -269,11 +289,11 @@ fn a_lost_election_says_who_was_not_reached() {
     sample.run_for(2_000);
     let text = |sample: &TestRun, node: NodeId| {
         let view = inspect(sample, Selection::Node(node.0));
-        let why = view.more.into_iter().find(|why| why.question.contains("term 2"));
+        let why = view.more.into_iter().find(|why| why.question.contains("its requests"));
         why.unwrap_or_else(|| panic!("{node} stood"))
     };
     let why = text(&sample, cut);
-    assert_eq!(why.question, format!("Why does {cut} not stand for election in term 2 yet?"));
+    assert_eq!(why.question, "What became of its requests for pre-votes?");
     assert!(why.answer.contains("and got 1 pre-vote"), "{}", why.answer);
     assert!(why.answer.contains("The request did not reach"), "{}", why.answer);
     assert!(why.event.is_some());
@@ -381,6 +401,16 @@ fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
     let why = more.iter().find(|why| why.question == "Could entry 3 still be lost?").expect("it is asked");
     assert!(why.answer.starts_with("Yes: node-4 could still replace it once it is back."), "{}", why.answer);
     assert!(why.answer.contains("node-2 and node-3 would vote for it"), "{}", why.answer);
+}
+
+#[test]
+fn a_run_by_hand_predicts_no_timeout() {
+    let mut session = PageSession::new(1.0);
+    session.update(crate::msg::Msg::OpenLink("#s=paper_figure8_d".to_owned()));
+    let view = inspector_view(&session, Parts::ALL);
+    assert!(answer(&view).starts_with("Nothing, until the next move"), "{view:?}");
+    session.update(SelectionMsg::Select(Selection::Node(2)));
+    assert_eq!(value(&inspector_view(&session, Parts::ALL), "In memory", "timeout"), None);
 }
 
 /// Returns the session of Figure 8 at this moment, with nothing selected.

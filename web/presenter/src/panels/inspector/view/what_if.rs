@@ -21,13 +21,13 @@ pub(super) fn could_win(world: &World, machine: &Machine) -> Why {
     let answer = why_unknown(world).unwrap_or_else(|| {
         text::sentences([what_if::ballot(&ballot(world, machine)), what_if::once_back(world, machine)])
     });
-    Why::new(what_if::could_win(machine.id()), answer, UP_TO_DATE)
+    what_if_question(what_if::could_win(machine.id()), answer, UP_TO_DATE)
 }
 
 /// Answers what this node would lose if it crashed now.
 pub(super) fn would_lose(world: &World, machine: &Machine) -> Why {
     let question = format!("What would {} lose if it crashed now?", machine.id());
-    Why::new(question, what_if::crash_loss(&crash_loss(machine), log_guarantees_hold(world)), STABLE)
+    what_if_question(question, what_if::crash_loss(&crash_loss(machine), log_guarantees_hold(world)), STABLE)
 }
 
 /// Answers whether this entry of a node's log can still be lost.
@@ -39,7 +39,11 @@ pub(super) fn can_be_lost(world: &World, node: NodeId, id: EntryId) -> Why {
     } else {
         text::entry::risk(&fate(world, node, id))
     };
-    Why::new(format!("Could entry {} still be lost?", id.index), answer, STAYS)
+    what_if_question(format!("Could entry {} still be lost?", id.index), answer, STAYS)
+}
+
+fn what_if_question(question: String, answer: String, rule: Clause) -> Why {
+    Why { is_what_if: true, ..Why::new(question, answer, rule) }
 }
 
 /// Says why there is no answer to a question that depends on all logs.

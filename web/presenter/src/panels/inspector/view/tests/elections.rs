@@ -4,6 +4,7 @@ use mini_raft_core::raft::{Fact, RoleName};
 use mini_raft_core::sim::{Event, Setup};
 
 use super::*;
+use crate::history::causes::is_user_action;
 
 fn answer_to(sample: &TestRun, node: NodeId, question: &str) -> Why {
     let more = inspect(sample, Selection::Node(node.0)).more;
@@ -38,6 +39,55 @@ fn a_former_leader_and_its_successor_say_why_it_stopped_leading() {
             assert_eq!(why.event, Some(end.seq));
             assert!(why.answer.starts_with(&text::event(end)), "{why:?}");
         }
+    }
+}
+
+/// An earlier crash is over, and a cut between two followers does not concern the leader.
+#[test]
+fn a_leader_without_a_majority_names_the_faults_behind_that() {
+    let (_, leader) = TestRun::with_leader();
+    let [own, a, b, c, d] = [0, 1, 2, 3, 4].map(|step| Target::Node(NodeId((leader.0 + step) % 5)));
+    let split = Command::Partition { groups: vec![vec![own, a], vec![b, c, d]] };
+    let deaf = |from| Command::Cut { from, to: own, both: false };
+    for faults in [
+        vec![split],
+        vec![Command::Crash { node: b }, Command::Pause { node: c }, Command::Crash { node: d }],
+        vec![deaf(b), Command::Crash { node: c }, deaf(d)],
+    ] {
+        let (mut sample, _) = TestRun::with_leader();
+        for over in [
+            Command::Crash { node: b },
+            Command::Restart { node: b },
+            deaf(c),
+            Command::Heal { link: None },
+            Command::Cut { from: c, to: d, both: true },
+        ] {
+            sample.command(over);
+            sample.run_for(60);
+        }
+        sample.run_for(300);
+        let before = sample.events.back().expect("much has happened").seq;
+        for fault in faults {
+            sample.command(fault);
+            sample.run_for(10);
+        }
+        sample.run_for(1_000);
+        let done =
+            sample.events.iter().rev().filter(|event| event.seq > before && is_user_action(&event.kind));
+        let done: Vec<&Event> = done.collect();
+
+        let why = answer_to(&sample, leader, "stop leading");
+        let steps_down = format!(
+            "{leader} steps down in term 1: it has recently heard from only 2 of 5 voters, and needs 3."
+        );
+        assert!(
+            why.answer.starts_with(&steps_down) && why.answer.ends_with(&text::event(done[0])),
+            "{why:?}"
+        );
+        let view = inspect(&sample, Selection::Event(why.event.expect("it is remembered")));
+        let causes = view.related.iter().filter(|related| related.how == Relation::Cause);
+        assert!(causes.map(|cause| cause.event).eq(done.iter().map(|event| event.seq)), "{:?}", view.related);
+        assert_eq!(view.chain.expect("a chain").root, "It began by hand, or with a step of the scenario.");
     }
 }
 
@@ -80,7 +130,7 @@ fn a_pre_vote_is_explained_by_its_last_round_alone() {
         };
         let timeout = sample.events.iter().rfind(is_timeout).expect("it asks again and again").clone();
         sample.events.retain(|event| event.at + Micros::from_millis(100) >= timeout.at);
-        let answer = answer_to(&sample, cut, "not stand").answer;
+        let answer = answer_to(&sample, cut, "its requests").answer;
         assert!(answer.contains(&format!(" at {}, ", text::moment(timeout.at))), "{answer}");
         let is_refused = sample.events.iter().any(|event| {
             event.seq > timeout.seq
@@ -134,9 +184,7 @@ fn a_lesson_shows_only_why_the_leader_leads() {
         "{}",
         why.answer
     );
-    assert!(
-        why.rule.is_none() && view.heading.is_empty() && view.more.is_empty() && view.sections.is_empty()
-    );
+    assert!(why.rule.is_none() && view.heading.is_empty() && view.more.is_empty() && view.state.is_empty());
 }
 
 #[test]
@@ -168,7 +216,7 @@ fn a_lesson_explains_only_what_is_selected_and_names_no_fields() {
         [Selection::Nothing, Selection::Node(leader.0), Selection::Message(flight.id)]
             .map(|selection| inspect(&sample, selection).for_lesson(sample.analysis(), parts));
     assert_eq!(nothing.why, None);
-    assert!(node.sections.is_empty() && message.sections.is_empty());
+    assert!(node.state.is_empty() && message.sections.is_empty());
     assert_eq!(answer(&message), text::message(&flight.payload, None));
 }
 
