@@ -234,7 +234,7 @@ mod tests {
                 };
                 let harm = &cards[cards.len() - 1].lines[0];
                 let names_a_node = violation.nodes.iter().any(|node| harm.contains(&node.to_string()));
-                let names_a_client = harm.contains("'s request ");
+                let names_a_client = harm.contains("'s request ") || harm.contains(" read the key ");
                 assert!(names_a_node || names_a_client, "{rule}: {harm}");
             }
         }
