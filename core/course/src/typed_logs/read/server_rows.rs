@@ -116,6 +116,11 @@ impl<'t> Finder<'t, '_> {
             if rest.is_empty() {
                 continue;
             }
+            // Without the log in `New leader: 1 1 2`, the answers about the others would be wrong.
+            let unread = if rest.len() == tokens.len() { &line[at..] } else { &line[at + 1..] };
+            if let Some(last) = unread.last().filter(|last| ends_like_row(last)) {
+                return Err(last.tokens[0].error(WHOSE_LOG));
+            }
             // In `matchIndex: S2 = 3; S3 = 2`, the label also holds for S3.
             let is_unread =
                 |token: &&Token| rest.len() == tokens.len() || token.position() >= rest[0].position();
@@ -280,6 +285,25 @@ fn begins_like_row(said: &[Token]) -> bool {
     // `S1 (crashed)` and `S1 leader`, but not `S1 crashed`.
     let is_remark = !first.continues_sentence() && words::is_known(&first.kind);
     is_remark || first.kind.is_in(&[words::LEADER, words::FOLLOWER, words::LOG])
+}
+
+/// Returns whether a segment ends with a colon and terms, after a label that is not known to mean other numbers.
+fn ends_like_row(segment: &Segment) -> bool {
+    use words::{COMMAND, ID, INDEX, NUMBERED, SERVERS, TERM};
+    let tokens = &segment.tokens;
+    let Some(colon) = tokens.iter().rposition(|token| token.kind == Kind::Label(':')) else { return false };
+    let label = &tokens[..colon];
+    // The word in the middle of `New leader of term 3` does not say what follows.
+    let mut outer_words = label.first().into_iter().chain(label.last());
+    let is_known = label.iter().any(|word| word.kind.is_any(NUMBERED))
+        || outer_words.any(|word| word.kind.is_in(&[COMMAND, ID, INDEX, SERVERS, TERM]));
+    // `Suppose S4 has log: 1 2` is a sentence, and `Acks: S4: 2` a field.
+    let is_about_server = label.iter().any(|token| token.kind.is_name())
+        && label.iter().any(|token| is_verb(token) || token.kind.is_label());
+    let said = &tokens[colon + 1..];
+    let has_terms = said.iter().any(|token| token.kind.is_number())
+        && Facts::read(said).is_ok_and(|facts| facts.has_log() && facts.skipped.is_empty());
+    has_terms && !is_known && !is_about_server
 }
 
 /// Returns the position of the first name that is not a value, as `S1` is in `votedFor: S1`.

@@ -65,6 +65,31 @@ fn names_terms_empty_logs_and_crashes_are_understood() {
 }
 
 #[test]
+fn an_unused_line_that_ends_like_a_row_is_refused() {
+    let followers = "Follower 1: 1 1\nFollower 2: 1 1 1";
+    for line in [
+        "New leader: 1 1 2",
+        "Old leader: 1",
+        "Old leader S3: 1 2",
+        "My own log: [1, 1, 2]",
+        "New leader of term 3: 1 1 2",
+        "The crashed one: 1 1 2 (down)",
+        "Look here. New leader: 1 1 2.",
+        "Others: 1 1",
+    ] {
+        for (text, number) in [(format!("{line}\n{followers}"), 1), (format!("{followers}\n{line}"), 3)] {
+            let error = TypedLogs::read(&text).expect_err(&text);
+            assert!(error.line == number && error.cause.contains("whose log"), "{text}: {error}");
+        }
+    }
+    for line in
+        ["matchIndex: 2 3", "nextIndex of the leader: 3 4", "Leader commit: 2", "Question 3: who wins?"]
+    {
+        assert_eq!(read(&format!("{followers}\n{line}")), read(followers), "{line}");
+    }
+}
+
+#[test]
 fn a_name_that_no_link_can_hold_does_not_take_the_name_of_another_server() {
     let linked = TypedLogs::from_link(&read("Zoë: 1\nS1: 2").to_link());
     assert_eq!(linked, Ok(read("S2: 1\nS1: 2")));
