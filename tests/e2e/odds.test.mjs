@@ -57,3 +57,13 @@ pageTest("The odds can be stopped, and computed again", AFTER_ELECTION, async ({
   await dialog.waitFor();
   await allFutures(page);
 });
+
+pageTest("If the worker's script has not arrived, the odds say so, and the page goes on", { ...AFTER_ELECTION, open: false, allow: [/worker|ERR_FAILED/] }, async ({ page, openPage }) => {
+  await page.route("**/worker*.js", (route) => route.abort());
+  await openPage();
+  const dialog = await ask(page);
+  await dialog.getByText("the browser does not start a worker").first().waitFor();
+  await page.keyboard.press("Escape");
+  await page.getByRole("button", { name: "Undo" }).click();
+  await leader(page);
+});

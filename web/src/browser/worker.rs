@@ -1,7 +1,7 @@
 //! A second instance of the program, in a web worker, which simulates possible futures, and searches for runs that go
 //! wrong. `web/assets/worker.js` starts the program there.
 
-use js_sys::{Array, global};
+use js_sys::{Array, Reflect, global};
 use mini_raft_presenter::msg::Msg;
 use mini_raft_presenter::session::counterexample::{SEARCH, search};
 use mini_raft_presenter::session::odds::simulate_futures;
@@ -18,10 +18,6 @@ const NO_WORKER: &str = "!the browser does not start a worker";
 // What `web/assets/worker.js` provides.
 #[wasm_bindgen]
 extern "C" {
-    /// In the page: the URL of that script.
-    #[wasm_bindgen(thread_local_v2, js_name = workerScript)]
-    static SCRIPT: JsValue;
-
     /// In the worker: the request.
     #[wasm_bindgen(thread_local_v2, js_name = workerQuestion)]
     static QUESTION: JsValue;
@@ -51,7 +47,9 @@ impl WebWorker {
         // The page's head names the script that wasm-bindgen has made for the program. In a saved file, the worker has it.
         let bindings =
             find("link[rel=modulepreload]").map(|link| link.unchecked_into::<HtmlLinkElement>().href());
-        let worker = WebWorker(web_sys::Worker::new(&SCRIPT.with(JsValue::as_string)?).ok()?);
+        // `web/assets/worker.js` leaves its URL here, unless it has not arrived.
+        let script = Reflect::get(&global(), &"workerScript".into()).ok()?.as_string()?;
+        let worker = WebWorker(web_sys::Worker::new(&script).ok()?);
         worker
             .0
             .post_message(&Array::of3(&bindings.into(), &wasm_bindgen::module(), &request.into()))

@@ -30,7 +30,7 @@ pub use focus::{Press, focus_by_digit, focus_node, pressable, shows_focus, targe
 pub use icon::{Glyph, Icon, tool_face};
 pub use link_sliders::LinkSliders;
 pub use list::For;
-pub use modal::{Modal, dialog_element, is_on_backdrop};
+pub use modal::{Backdrop, Modal, dialog_element};
 pub use one_file::{LocalLinkWarning, SaveOneFile};
 pub use paths::Paths;
 pub use pointer::{

@@ -33,9 +33,26 @@ fn show(dialog: &HtmlDialogElement) {
     dialog.set_inert(false);
 }
 
-/// Whether a dialog's click event comes from its backdrop. Such a click has the dialog itself as its target. All other
-/// elements are in the box inside.
-pub fn is_on_backdrop(event: &MouseEvent) -> bool {
+/// Recognises a click on the backdrop of a dialog. The click alone does not tell: one that began in the dialog's text and
+/// ended beside it looks the same.
+#[derive(Clone, Copy, Default)]
+pub struct Backdrop {
+    has_press: StoredValue<bool>,
+}
+
+impl Backdrop {
+    /// Notes where a press begins. The dialog must pass on each of them.
+    pub fn note_press(self, press: &MouseEvent) {
+        self.has_press.set_value(is_on_backdrop(press));
+    }
+
+    pub fn is_clicked(self, click: &MouseEvent) -> bool {
+        self.has_press.get_value() && is_on_backdrop(click)
+    }
+}
+
+/// An event on the backdrop has the dialog itself as its target. All other elements are in the box inside.
+fn is_on_backdrop(event: &MouseEvent) -> bool {
     event.target() == event.current_target()
 }
 
@@ -55,8 +72,9 @@ pub fn Modal(
     let element = dialog_element(dialog);
     let title_id = format!("{name}-title");
     let labelled_by = title_id.clone();
+    let backdrop = Backdrop::default();
     let click = move |event: MouseEvent| {
-        if is_on_backdrop(&event) {
+        if backdrop.is_clicked(&event) {
             dialogs.close();
         }
     };
@@ -68,6 +86,7 @@ pub fn Modal(
             aria-labelledby=labelled_by
             node_ref=element
             on:close=move |_| dialogs.set_open(dialog, false)
+            on:pointerdown:capture=move |press| backdrop.note_press(&press)
             on:click=click
         >
             <div class="help-box">

@@ -13,7 +13,7 @@ use web_sys::MouseEvent;
 use crate::browser;
 use crate::panels::playback::{PlayButton, Steps};
 use crate::state::{Dialog, Refresh, effect, use_dialogs, use_dispatcher, use_run};
-use crate::ui::{Entry, InEnglish, Term, dialog_element, explained, is_on_backdrop, node_name, sentence};
+use crate::ui::{Backdrop, Entry, InEnglish, Term, dialog_element, explained, node_name, sentence};
 
 /// The labels of the current branch and of the other one.
 const SIDES: [&str; 2] = ["A", "B"];
@@ -44,8 +44,9 @@ fn TwoBranches() -> impl IntoView {
         // button.
         browser::focus_once_drawn(".tools-open");
     };
+    let backdrop = Backdrop::default();
     let click = move |event: MouseEvent| {
-        if is_on_backdrop(&event) {
+        if backdrop.is_clicked(&event) {
             stop();
         }
     };
@@ -58,6 +59,7 @@ fn TwoBranches() -> impl IntoView {
             data-compare=""
             node_ref=dialog
             on:close=closed
+            on:pointerdown:capture=move |press| backdrop.note_press(&press)
             on:click=click
         >
             <div class="help-box">
