@@ -53,6 +53,8 @@ pub struct Results {
     /// Whether somebody has taken a server's vote away. Three are then no longer the majority, so nothing counts.
     has_lost_voter: bool,
     writes: Vec<Write>,
+    /// The last write that a server of a small side has removed, unless a retry has committed it since.
+    removed_write: Option<Write>,
 }
 
 /// A write of the visitor that is not committed, and may still be.
@@ -60,6 +62,7 @@ pub struct Results {
 pub struct Write {
     /// Its client, and its number there.
     pub request: (ClientId, u64),
+    op: Op,
     sent_at: Micros,
     /// Whether its client still waits for an answer.
     pub is_awaited: bool,
@@ -144,6 +147,11 @@ impl Results {
         &self.writes
     }
 
+    /// The last operation that a small side has stored, and has had to give up.
+    pub fn removed_write(&self) -> Option<&Op> {
+        self.removed_write.as_ref().map(|write| &write.op)
+    }
+
     /// Whether a client has by now waited in vain for this write, because too few servers run.
     pub fn is_stalled_by_outage(&self, write: &Write, now: Micros) -> bool {
         write.is_awaited
@@ -175,6 +183,7 @@ impl Results {
             (EventKind::Invoke { client, request, op }, _) if !matches!(op, Op::Get { .. }) => {
                 self.writes.push(Write {
                     request: (client.clone(), *request),
+                    op: op.clone(),
                     sent_at: event.at,
                     is_awaited: true,
                     stored: None,
@@ -256,17 +265,18 @@ impl Results {
             }
             EventKind::Apply { entry, .. } => {
                 let committed = self.writes.remove(self.position_of(entry)?);
+                self.removed_write.take_if(|removed| removed.request == committed.request);
                 return committed.has_outlasted_outage.then_some(Experiment::LeaveTwo);
             }
             EventKind::Truncate { from } => {
-                let was_cut_off = self.remove_entries(node, |entry| entry.index >= *from);
-                return was_cut_off.then_some(Experiment::Heal);
+                self.removed_write = Some(self.remove_entries(node, |entry| entry.index >= *from)?);
+                return Some(Experiment::Heal);
             }
             // None of the writes is committed, so no snapshot contains them.
             EventKind::Snapshot { last_included: last, .. } => {
-                let was_cut_off =
-                    self.remove_entries(node, |entry| entry.index <= last.index || entry.term < last.term);
-                return was_cut_off.then_some(Experiment::Heal);
+                let is_gone = |entry: EntryId| entry.index <= last.index || entry.term < last.term;
+                self.removed_write = Some(self.remove_entries(node, is_gone)?);
+                return Some(Experiment::Heal);
             }
             _ => {}
         }
@@ -311,15 +321,17 @@ impl Results {
         write.was_cut_off || write.stored.is_some_and(|(holder, _)| self.is_cut_off(holder))
     }
 
-    /// Notes that this server no longer has these entries. Returns whether one of them was on a small side.
-    fn remove_entries(&mut self, node: NodeId, is_gone: impl Fn(EntryId) -> bool) -> bool {
-        let mut was_cut_off = false;
+    /// Notes that this server no longer has these entries. Returns the last of their writes that was on a small side.
+    fn remove_entries(&mut self, node: NodeId, is_gone: impl Fn(EntryId) -> bool) -> Option<Write> {
+        let mut cut_off = None;
         for write in &mut self.writes {
-            if write.stored.take_if(|(holder, entry)| *holder == node && is_gone(*entry)).is_some() {
-                was_cut_off |= std::mem::take(&mut write.was_cut_off);
+            let is_removed =
+                write.stored.take_if(|(holder, entry)| *holder == node && is_gone(*entry)).is_some();
+            if is_removed && std::mem::take(&mut write.was_cut_off) {
+                cut_off = Some(write.clone());
             }
         }
-        was_cut_off
+        cut_off
     }
 
     fn stop(&mut self, node: NodeId, now: Micros) {

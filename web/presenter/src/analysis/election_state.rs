@@ -65,7 +65,7 @@ fn vote(analysis: Analysis, mut rivals: Vec<&Server>) -> Option<State> {
 fn candidacy(analysis: Analysis, candidate: &Server) -> State {
     let node = candidate.id();
     if !candidate.configuration().elects(candidate.rules(), |voter| !has_refused(voter, candidate)) {
-        return State::Refused { node };
+        return State::Refused { node, why: deciding_refusal(analysis, candidate) };
     }
     if !awaits_answer(analysis.world, candidate) && !has_votes_left(analysis.world, candidate) {
         return State::TooFewVotes { node, term: candidate.current_term() };
@@ -75,6 +75,15 @@ fn candidacy(analysis: Analysis, candidate: &Server) -> State {
         is_joint: candidate.configuration().is_joint(),
         has_timed_out: analysis.has_timed_out(node),
     }
+}
+
+/// Returns the reason for which so many have refused a candidate that the others cannot elect it, if there is one.
+fn deciding_refusal(analysis: Analysis, candidate: &Server) -> Option<NoVote> {
+    let can_win_without = |voters: &[NodeId]| {
+        candidate.configuration().elects(candidate.rules(), |voter| !voters.contains(&voter))
+    };
+    let mut reasons = analysis.votes(candidate).missing().into_iter();
+    reasons.find(|(why, voters)| why.is_refusal() && !can_win_without(voters)).map(|(why, _)| why)
 }
 
 /// Whether a majority has voted for this candidate, or has not voted in its term and may yet get its request.

@@ -1,6 +1,7 @@
 //! The states in which a cluster can be, and which of them hold now.
 
 use std::cmp::Reverse;
+use std::mem::discriminant;
 
 use mini_raft_core::kv::{KvCommand, Op};
 use mini_raft_core::raft::{Entry, Node, NodeId, RoleName, Switchable, Term};
@@ -16,6 +17,7 @@ use super::request_wait::{Wait, request_wait};
 use super::requests::SCRIPTED_CLIENT;
 use super::sides::joint_configuration;
 use super::tally::{last_old_entry, majority_of};
+use super::votes::NoVote;
 use super::{Analysis, is_untracked, servers};
 use crate::msg::is_you;
 
@@ -44,8 +46,9 @@ pub enum State {
     Rivals { nodes: Vec<NodeId>, term: Term },
     /// Several candidates have shared the votes of the servers that they reached, and none has a majority.
     SplitVote { nodes: Vec<NodeId>, term: Term },
-    /// So many servers have refused a candidate that the others are not a majority.
-    Refused { node: NodeId },
+    /// So many servers have refused a candidate that the others are not a majority. `why` is the reason of so many, if
+    /// they share one.
+    Refused { node: NodeId, why: Option<NoVote> },
     /// The leader has not committed this command of its own term. Play's scripted client or
     /// the user may have sent it. It `is_repeat` if an earlier entry has the same request. The only voter
     /// `is_alone`.
@@ -105,12 +108,18 @@ impl State {
     pub fn is_like(&self, other: &State) -> bool {
         match (self, other) {
             (State::Candidate { node, .. }, State::Candidate { node: other, .. })
+            | (State::Refused { node, .. }, State::Refused { node: other, .. })
             | (State::CandidateCutOff { node, .. }, State::CandidateCutOff { node: other, .. }) => {
                 node == other
             }
             (State::TooFewRunning { .. }, State::TooFewRunning { .. }) => true,
             _ => self == other,
         }
+    }
+
+    /// Whether both say the same, perhaps of other servers.
+    pub(crate) fn is_of_same_kind(&self, other: &State) -> bool {
+        discriminant(self) == discriminant(other)
     }
 
     /// Whether nothing can be committed until somebody fixes the cluster.

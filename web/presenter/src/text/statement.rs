@@ -136,10 +136,8 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
             tr!("{leader} commits old entries only together with a new one.")
         }
         State::Rivals { ref nodes, .. } => tr!("{servers} ask for votes.", servers = names(nodes)),
-        State::SplitVote { term, .. } => {
-            tr!("A split vote: nobody has a majority in term {term}.")
-        }
-        State::Refused { node } => vote::too_many_refuse(node),
+        State::SplitVote { .. } => tr!("A split vote: nobody wins. The next timeout starts a new vote."),
+        State::Refused { node, why } => vote::too_many_refuse(node, why),
         State::Copying { leader, ref op, is_alone: true, .. } => {
             tr!("{leader} stores {change}. It is a majority by itself.", change = change(op))
         }

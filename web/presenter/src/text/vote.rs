@@ -217,8 +217,14 @@ pub(super) fn reply_name(answer: Answer) -> &'static str {
     }
 }
 
-pub(super) fn too_many_refuse(candidate: NodeId) -> String {
-    tr!("Too many servers refuse to vote for {candidate}.")
+/// `why` is a reason that by itself costs the candidate its majority.
+pub(super) fn too_many_refuse(candidate: NodeId, why: Option<NoVote>) -> String {
+    match why {
+        Some(NoVote::MoreUpToDate) => tr!("Too many refuse {candidate}: their logs are more up-to-date."),
+        Some(NoVote::AlreadyVoted) => tr!("Too many refuse {candidate}: they have already voted."),
+        Some(NoVote::HasLeader) => tr!("Too many refuse {candidate}: they still hear from a leader."),
+        _ => tr!("Too many servers refuse to vote for {candidate}."),
+    }
 }
 
 /// Says why nobody can have won a past election. `examples` lists voters with their logs.

@@ -26,7 +26,7 @@ pub fn Experiment() -> impl IntoView {
     let card = deduplicated(move || card.get());
     let view = Memo::new(move |_| card.get().unwrap_or_default());
     let success = Memo::new(move |_| view.read().success);
-    let sentence = Memo::new(move |_| view.read().step.sentence);
+    let sentence = Memo::new(move |_| view.read().step.sentence.clone());
     let button = Memo::new(move |_| match &view.read().step.button {
         Some((name, _)) => Some(name.clone()),
         None => view.read().next.is_none().then(|| t!("To the course").to_owned()),

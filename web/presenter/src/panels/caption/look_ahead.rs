@@ -1,12 +1,14 @@
 //! Simulates a copy of the run ahead, to find out how much time a caption has.
 
-use mini_raft_core::sim::Client;
+use mini_raft_core::raft::RoleName;
+use mini_raft_core::sim::{Client, World};
 use mini_raft_core::time::Micros;
 use mini_raft_sim::servers::voting_node;
 
 use super::statement::Statement;
 use crate::analysis::importance::Importance;
 use crate::analysis::request_wait::Wait;
+use crate::analysis::servers;
 use crate::analysis::states::State;
 use crate::analysis::visitor::sending_client;
 use crate::session::PageSession;
@@ -20,7 +22,7 @@ pub(super) fn early_end(state: &State, session: &PageSession) -> Option<Micros> 
     let now = session.run().now();
     if !session.waits_for_caption() {
         let limit = now + session.span_at_default_speed(READABLE_MS)?;
-        return first_moment(session, limit, |coming| !lasts(state, coming));
+        return first_moment(session, limit, |coming, _| !lasts(state, coming));
     }
     let statement = Statement::State(state.clone());
     let reading_ms = statement.reading_ms(session.world());
@@ -31,17 +33,49 @@ pub(super) fn early_end(state: &State, session: &PageSession) -> Option<Micros> 
     } else {
         session.span_at_default_speed(reading_ms)?
     };
-    let end = next_step_at(&statement, session);
+    let end = end_of_step(&statement, session);
     (end < now + needed).then_some(end)
 }
 
-/// Returns the moment by which a statement should have been read: when it ends, or when a step begins or ends. It looks
-/// only as far as Play can get in the time to read it.
+/// Of the present states of the same kind as this one, returns the one that ends last. When two servers restart, a
+/// sentence about the quicker one would be followed by a flash of the same sentence about the other.
+pub(super) fn last_to_end<'a>(state: &'a State, states: &'a [State], session: &PageSession) -> &'a State {
+    let mut left: Vec<&State> = states.iter().filter(|other| other.is_of_same_kind(state)).collect();
+    if left.len() < 2 || !session.waits_for_caption() {
+        return state;
+    }
+    let mut last = state;
+    first_moment(session, horizon(&Statement::State(state.clone()), session), |coming, _| {
+        left.retain(|other| lasts(other, coming));
+        last = left.first().unwrap_or(&last);
+        left.len() < 2
+    });
+    last
+}
+
+/// Returns the moment by which a statement should have been read: at the end of its step, or when a leader steps down,
+/// which needs a caption of its own.
 pub(super) fn next_step_at(shown: &Statement, session: &PageSession) -> Micros {
+    let end = end_of_step(shown, session);
+    let count = leader_count(session.world());
+    first_moment(session, end, |_, world| leader_count(world) < count).unwrap_or(end)
+}
+
+fn leader_count(world: &World) -> usize {
+    servers(world).filter(|server| server.role() == RoleName::Leader).count()
+}
+
+/// Returns the latest moment that Play can reach in the time to read a statement.
+fn horizon(statement: &Statement, session: &PageSession) -> Micros {
+    session.run().now() + *session.spans_in_play(statement.reading_ms(session.world())).end()
+}
+
+/// Returns the moment at which a statement ends, or a step begins or ends. It looks only as far as the [`horizon`].
+fn end_of_step(shown: &Statement, session: &PageSession) -> Micros {
     let now = session.run().now();
-    let limit = now + *session.spans_in_play(shown.reading_ms(session.world())).end();
+    let limit = horizon(shown, session);
     let mut step = main_step(session, &session.analysis().states()).cloned();
-    let moment = first_moment(session, limit, |coming| {
+    let moment = first_moment(session, limit, |coming, _| {
         let coming_step = main_step(session, coming);
         if step.is_none() {
             // The picture shows little when such a step begins, so only its end must wait for the reader.
@@ -69,22 +103,22 @@ pub(super) fn is_true_among(state: &State, states: &[State]) -> bool {
         }
         (
             State::Candidate { node, .. },
-            State::Refused { node: loser } | State::TooFewVotes { node: loser, .. },
+            State::Refused { node: loser, .. } | State::TooFewVotes { node: loser, .. },
         ) => node == loser,
         _ => other.is_like(state),
     })
 }
 
-/// Returns the first moment before the limit whose states meet the condition.
+/// Returns the first moment before the limit whose states and world meet the condition.
 fn first_moment(
     session: &PageSession,
     limit: Micros,
-    mut is_met: impl FnMut(&[State]) -> bool,
+    mut is_met: impl FnMut(&[State], &World) -> bool,
 ) -> Option<Micros> {
     let mut future = session.run().present().clone();
     while let Some(moment) = future.next_at().filter(|moment| *moment <= limit) {
         future.run_until(moment, &mut Vec::new());
-        if is_met(&session.analysis().states_in(future.world())) {
+        if is_met(&session.analysis().states_in(future.world()), future.world()) {
             return Some(moment);
         }
     }

@@ -11,7 +11,7 @@
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::BranchId;
 
-use super::look_ahead::{delays_visitor, early_end, is_true_among, next_step_at};
+use super::look_ahead::{delays_visitor, early_end, is_true_among, last_to_end, next_step_at};
 use super::statement::Statement;
 use crate::analysis::election::slow_network;
 use crate::analysis::importance::Importance;
@@ -117,7 +117,8 @@ impl Narrator {
 
         self.line = kept_true(line, &states, session);
         let next = if session.player.is_playing() {
-            self.line_while_playing(session, &states, now_ms, is_held)
+            let next = self.line_while_playing(session, &states, now_ms, is_held);
+            self.one_of_its_kind(next, &states, session)
         } else {
             self.line_while_paused(session, &states, position.events > before.events)
         };
@@ -166,6 +167,17 @@ impl Narrator {
         let is_hurried = has_ended || is_urgent(&next.statement, &shown.statement);
         let gives_way = is_read || (is_hurried && now_ms >= self.replaceable_at_ms);
         if gives_way && !self.skips(&next.statement, session) { next } else { shown }
+    }
+
+    /// Lets one sentence stand for all servers that are in the same state.
+    fn one_of_its_kind(&self, next: Line, states: &[State], session: &PageSession) -> Line {
+        let Statement::State(state) = &next.statement else { return next };
+        match &self.line {
+            Some(shown @ Line { statement: Statement::State(told), .. }) if told.is_of_same_kind(state) => {
+                shown.clone()
+            }
+            _ => Line::of_state(last_to_end(state, states, session)),
+        }
     }
 
     /// A user may pause to read the line, so it stays unless it is out of date. A step to a later event chooses again.

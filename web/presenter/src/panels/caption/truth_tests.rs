@@ -15,6 +15,7 @@ use crate::analysis::data::{command, op_of};
 use crate::analysis::news::{CommitKind, DroppedMessage, News};
 use crate::analysis::request_wait::Wait;
 use crate::analysis::states::State;
+use crate::analysis::votes::NoVote;
 use crate::msg::{ClusterMsg, LibraryMsg, Msg, PageView, PlaybackMsg, is_you};
 use crate::session::PageSession;
 use crate::test_support::random_runs::witness::{Server, Witness, is_majority};
@@ -176,9 +177,13 @@ impl Witness {
                 };
                 nodes.len() > 1 && nodes.iter().all(|id| stands_in(id, term) && !has_won(*id))
             }
-            State::Refused { node } => {
+            State::Refused { node, why } => {
+                let refuses = |voter| {
+                    self.server(node).denied.contains(&voter)
+                        && why.is_none_or(|why| self.has_refused(voter, node, why))
+                };
                 self.is(node, RoleName::Candidate)
-                    && !is_majority(&self.configuration(node), |id| !self.server(node).denied.contains(&id))
+                    && !is_majority(&self.configuration(node), |id| !refuses(id))
             }
             State::Copying { leader, ref op, is_alone, is_repeat, .. } => {
                 let server = self.server(leader);
@@ -256,6 +261,17 @@ impl Witness {
                     && self.server(leader).commit == self.server(leader).last.index
             }
         }
+    }
+
+    /// Whether a voter has refused a candidate in its present term for this reason. `Refused` stands for any.
+    fn has_refused(&self, voter: NodeId, node: NodeId, reason: NoVote) -> bool {
+        self.events.iter().any(|event| {
+            let EventKind::Fact(Fact::VoteRefused { candidate, campaign_term, why, .. }) = event.kind else {
+                return false;
+            };
+            (event.node, candidate, campaign_term) == (Some(voter), node, self.server(node).term)
+                && [NoVote::Refused, why.into()].contains(&reason)
+        })
     }
 
     fn confirms_wait(&self, wait: Wait) -> bool {

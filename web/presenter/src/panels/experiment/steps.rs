@@ -8,9 +8,10 @@ use mini_raft_core::raft::{EntryId, Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::{Client, Machine, Status, World};
 use mini_raft_core::time::Micros;
 use mini_raft_course::experiments::{Experiment, Results, SERVERS, Write};
+use mini_raft_course::what_if::safety::guarantees_hold;
 use mini_raft_sim::servers::{groups, has_broken_link, has_lost_disk, reaches_majority, voting_node};
 
-use super::view::next_city;
+use super::view::{CITIES, next_city};
 use crate::analysis::links::has_total_loss;
 use crate::analysis::states::State;
 use crate::analysis::tally::majority_of;
@@ -26,7 +27,7 @@ const ANSWER_WAIT: Micros = Micros::from_millis(500);
 /// What the card says and offers.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Step {
-    pub sentence: &'static str,
+    pub sentence: String,
     /// The name of the button, and what it does. `None` while there is only something to watch.
     pub button: Option<(String, Vec<Msg>)>,
     /// Whether the visitor is busy with cut links of their own. The card then asks for no attention.
@@ -45,7 +46,7 @@ struct Situation<'a> {
 
 /// Returns the next step of this experiment, or the last words if none is left.
 pub(super) fn next_step(experiment: Option<Experiment>, session: &PageSession) -> Step {
-    let Some(experiment) = experiment else { return watch(t!("Well done! Why does it work?")) };
+    let Some(experiment) = experiment else { return last_words(session) };
     let world = session.world();
     let leader = world.leading().filter(|leader| reaches_majority(world, leader.id()));
     let state = session.analysis().states().swap_remove(0);
@@ -62,7 +63,7 @@ pub(super) fn next_step(experiment: Option<Experiment>, session: &PageSession) -
     // Such a cluster has a different majority than the experiments assume, or cannot elect another leader.
     if now.results.has_lost_voter() || lost_disks > 1 || matches!(now.state, State::TooSlow(_)) {
         return Step {
-            sentence: t!("The experiment cannot work in this run any more."),
+            sentence: t!("The experiment cannot work in this run any more.").to_owned(),
             button: Some((tr!("Start over"), vec![LibraryMsg::LoadPlayScenario.into()])),
             is_quiet: false,
         };
@@ -78,6 +79,19 @@ pub(super) fn next_step(experiment: Option<Experiment>, session: &PageSession) -
         Experiment::LeaveTwo => now.leave_two(),
         Experiment::WriteToBothSides => now.write_to_both_sides(),
         Experiment::Heal => now.replace_entry(),
+    }
+}
+
+/// Ends the tour with its point. It names only a city that the page has offered, because another value may not fit.
+fn last_words(session: &PageSession) -> Step {
+    if !guarantees_hold(session.world()) {
+        return watch(t!("Well done! Why does it work?"));
+    }
+    match session.run().results().removed_write() {
+        Some(Op::Set { value, .. }) if CITIES.contains(&&**value) => {
+            watch(&tr!("{city} never had a majority, and nothing committed is lost.", city = &**value))
+        }
+        _ => watch(t!("Nothing committed is lost. Why does it work?")),
     }
 }
 
@@ -284,9 +298,9 @@ fn heal(sentence: &'static str) -> Step {
 }
 
 fn offer(sentence: &'static str, name: String, actions: impl IntoIterator<Item = ClusterMsg>) -> Step {
-    Step { sentence, button: Some((name, actions.into_iter().map(Msg::Cluster).collect())), is_quiet: false }
+    Step { button: Some((name, actions.into_iter().map(Msg::Cluster).collect())), ..watch(sentence) }
 }
 
-fn watch(sentence: &'static str) -> Step {
-    Step { sentence, button: None, is_quiet: false }
+fn watch(sentence: &str) -> Step {
+    Step { sentence: sentence.to_owned(), button: None, is_quiet: false }
 }

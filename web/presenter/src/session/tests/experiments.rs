@@ -261,6 +261,7 @@ fn the_button_alone_shows_each_result_in_turn() {
         assert_all_end_with(&mut session, "Seoul", case);
         // Paris is there once, and Rome is gone.
         assert!(session.world().machines().iter().all(|it| entries(it).len() == 3), "case {case}");
+        assert_eq!(card(&session).step.sentence, "Rome never had a majority, and nothing committed is lost.");
         session.update(ClusterMsg::Crash(0));
         assert!(card(&session).success.is_some_and(|words| words.starts_with(table[4].1)), "case {case}");
     }
@@ -399,9 +400,8 @@ fn a_split_vote_is_told_and_a_paused_run_gets_a_button() {
     session.update(PlaybackMsg::Pause);
     assert_eq!(press(&mut session), "Go on");
     play_until(&mut session, "a split vote", |it| card(it).step.sentence.starts_with("Nobody won"));
-    assert!(
-        text::statement::state(&session.analysis().states()[0], session.world()).starts_with("A split vote")
-    );
+    let told = text::statement::state(&session.analysis().states()[0], session.world());
+    assert!(told.starts_with("A split vote") && told.ends_with("The next timeout starts a new vote."));
 }
 
 #[test]

@@ -9,6 +9,7 @@ use super::first_minute::after;
 use super::reader::{Reader, copies, has_commit, is_answered};
 use super::visitor::leader;
 use super::*;
+use crate::analysis::news::News;
 use crate::msg::Unit;
 use crate::stage_layout::split::small_side;
 use crate::test_support::random_runs::set;
@@ -81,6 +82,42 @@ fn a_crash_and_a_restart_can_be_read() {
         readers.push(reader);
     }
     assert_all_readable("a crash and a restart", &readers);
+}
+
+#[test]
+fn servers_that_restart_together_get_one_sentence_about_their_logs() {
+    let mut readers = Vec::new();
+    for case in 0..2 * CASES {
+        let mut reader = Reader::new(case);
+        let followers = [1, 2].map(|distance| (leader(&reader.session) + distance) % 5);
+        for action in [ClusterMsg::Crash, ClusterMsg::Restart] {
+            followers.into_iter().for_each(|node| reader.act(action(node)));
+            reader.read_for(12.0);
+        }
+        assert!(reader.transcript().matches("kept its log").count() <= 1, "{}", reader.transcript());
+        readers.push(reader);
+    }
+    assert!(transcripts(&readers).contains("kept its log"));
+    assert_all_readable("two restarts", &readers);
+}
+
+#[test]
+fn after_one_cut_each_refusal_has_its_reason_and_each_lost_crown_its_caption() {
+    let mut readers = Vec::new();
+    for case in 0..CASES {
+        let mut reader = Reader::new(case);
+        let first = leader(&reader.session);
+        reader.act(ClusterMsg::CutBoth(first, (first + 3) % 5));
+        reader.read_for(70.0);
+        let step_downs = reader.session.analysis().news_from(0, Micros::ZERO);
+        let count = step_downs.filter(|(news, _)| matches!(news, News::Deposed { .. })).count();
+        assert!(count > 0);
+        assert_eq!(reader.transcript().matches("steps down").count(), count, "{}", reader.transcript());
+        reader.assert_never("refuse to vote for");
+        readers.push(reader);
+    }
+    assert!(transcripts(&readers).contains("their logs are more up-to-date"));
+    assert_all_readable("one cut", &readers);
 }
 
 #[test]
