@@ -241,9 +241,14 @@ pageTest("A short notice neither covers the card of a lesson nor moves the stage
 pageTest("On a phone no view scrolls sideways, and a lesson's button is in sight with the stage", { ...FIRST_VISIT, fragment: "#lesson=3" }, async ({ page }) => {
   for (const viewport of [{ width: 390, height: 844 }, { width: 844, height: 390 }]) {
     await page.setViewportSize(viewport);
-    for (const view of ["Play", "Laboratory", "Learn"]) {
+    const assertFits = async (what) => assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), viewport.width, what);
+    await switchView(page, "Play");
+    await assertFits("Play");
+    await page.goBack();
+    await viewIs(page, "learn");
+    for (const view of ["Laboratory", "Learn"]) {
       await switchView(page, view);
-      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), viewport.width, view);
+      await assertFits(view);
     }
     for (const part of [".lesson-next", '[data-node="node-0"]', '[data-node="node-3"]']) {
       assert.ok(await isInSight(page.locator(part)), `${part} at ${viewport.width} pixels`);

@@ -419,14 +419,19 @@ mod tests {
             "#s=a&t=5&play&view=play"
         );
         assert_eq!(without_embedding("#view=play&embed", PageView::Laboratory), "#view=laboratory");
-        assert_eq!(without_embedding("#embed=stage,side", PageView::Laboratory), "#view=laboratory&s=default");
+        assert_eq!(
+            without_embedding("#embed=stage,side", PageView::Laboratory),
+            "#view=laboratory&s=default"
+        );
     }
 
     #[test]
     fn a_run_a_moment_or_an_embedding_is_more_than_a_view() {
         let names_only_view = |link| matches!(parse(link), Some(Ok(link)) if link.names_only_view());
         assert!(names_only_view("#view=laboratory") && names_only_view("#view=laboratory&play"));
-        for link in ["#view=laboratory&s=default", "#view=laboratory&t=5", "#view=laboratory&embed", "#projector"] {
+        for link in
+            ["#view=laboratory&s=default", "#view=laboratory&t=5", "#view=laboratory&embed", "#projector"]
+        {
             assert!(!names_only_view(link), "{link}");
         }
     }

@@ -5,8 +5,8 @@ use mini_raft_course::moves::Move;
 /// What a teacher does with a run that waits after each move.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ByHandMsg {
-    /// Goes to the lecture, which begins with five equal logs. If the run on the screen began by hand and was let run, it
-    /// goes on by moves instead.
+    /// Shows the last run by hand in Play, or else begins one with five equal logs. If the run on the screen began by
+    /// hand and was let run, it goes on by moves instead.
     Begin,
     /// Makes a move.
     Make(Move),

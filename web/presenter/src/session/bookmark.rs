@@ -7,7 +7,7 @@ use mini_raft_course::sites;
 use serde::{Deserialize, Serialize};
 
 use super::counterexample::Case;
-use super::course::LessonBookmark;
+use super::course::{CardCopy, LessonBookmark};
 use super::player::{Player, SIMULATE_EVENTS_MAX};
 use super::replaced_runs::ReplacedRuns;
 use super::{ActiveRun, NoticeView, Tone};
@@ -33,6 +33,7 @@ pub(super) struct RunBookmark {
     seed: u64,
     pub(super) lesson: Option<LessonBookmark>,
     opened_from: Option<LessonBookmark>,
+    copy: Option<CardCopy>,
     /// The value of `break` in the link to the counterexample that the run is.
     counterexample: Option<String>,
     branches: String,
@@ -87,6 +88,7 @@ impl RunBookmark {
             seed: run.seed,
             lesson: run.lesson.clone(),
             opened_from: run.opened_from.clone(),
+            copy: run.copy,
             counterexample: run
                 .counterexample()
                 .map(|case| case.link.clone())
@@ -124,6 +126,7 @@ impl RunBookmark {
         run.is_touched =
             self.is_touched.unwrap_or_else(|| !run.is_original() || run.branches().others().next().is_some());
         run.opened_from = self.opened_from;
+        run.copy = self.copy;
         run.undo_count = self.undo_count;
         run.replaced = self.replaced;
         run.place = place;

@@ -37,8 +37,13 @@ impl PageSession {
         self.go_or_begin(Place::Play, view, play_scenario::new());
     }
 
+    /// Returns to the last run by hand, wherever that came from. Without one, it begins a lecture.
     pub(super) fn go_to_lecture(&mut self) {
-        self.go_or_begin(Place::Lecture, PageView::Play, lecture_scenario());
+        let last = self.player.places.last_lecture().filter(|place| *place != Place::Lecture);
+        let has_returned = last.is_some_and(|place| self.go(&place, PageView::Play));
+        if !has_returned {
+            self.go_or_begin(Place::Lecture, PageView::Play, lecture_scenario());
+        }
     }
 
     /// Gives a place to the run with which the page has started, if no link and no bookmark has replaced it.

@@ -2,11 +2,13 @@
 
 use mini_raft_core::scenario::{self, Scenario};
 use mini_raft_core::time::Micros;
+use mini_raft_course::moves::by_hand;
+use mini_raft_course::typed_logs::TypedNames;
 
 use super::go::lecture_scenario;
 use super::player::Player;
 use super::run::ActiveRun;
-use super::{NoticeView, PageSession, Tone, play_scenario};
+use super::{Leads, NoticeView, PageSession, Tone, play_scenario};
 use crate::msg::{Direction, LibraryMsg, Place};
 use crate::text::share::BOOKMARK_LOST;
 
@@ -51,11 +53,14 @@ impl Library {
 impl PageSession {
     pub(super) fn update_library(&mut self, msg: LibraryMsg) {
         let is_at_play = *self.place() == Place::Play;
+        // In the laboratory, a lecture from the library or a link starts over as any other scenario does.
+        let is_lecture = *self.place() == Place::Lecture || self.screen().leads == Leads::Lecture;
         let player = &mut self.player;
         match msg {
             LibraryMsg::Restart { seed } if seed == player.run.seed && self.course.owns(&player.run) => {
                 self.course.start_over(player);
             }
+            LibraryMsg::Restart { seed } if is_lecture => empty_lecture(seed, player),
             LibraryMsg::Restart { seed } => restart(seed, player),
             LibraryMsg::Load(position) => {
                 self.library.load(position, player);
@@ -88,10 +93,25 @@ fn restart(seed: u64, player: &mut Player) {
         player.seek(Micros::ZERO);
         return;
     }
+    player.restart(player.run.scenario.clone(), seed);
+}
+
+/// Begins a lecture again, with its first logs and no move. A link or *Break it* has made moves a part of its scenario.
+fn empty_lecture(seed: u64, player: &mut Player) {
     let mut scenario = player.run.scenario.clone();
-    // *Break it* has made the teacher's moves a part of the scenario. No other button leads to an empty lecture.
-    if player.run.place == Place::Lecture {
-        scenario = Scenario { setup: scenario.setup, ..lecture_scenario() };
+    let start = player.run.earliest;
+    if scenario.steps.iter().any(|step| step.at > start) {
+        scenario.steps.retain(|step| step.at <= start);
+        scenario = Scenario {
+            about: TypedNames::of(&scenario).after(""),
+            key_moments: by_hand::fixed_key_moments(&scenario),
+            setup: scenario.setup,
+            steps: scenario.steps,
+            until: scenario.until,
+            ..lecture_scenario()
+        };
+        // Undo must bring these moves back, although the user may not have made them.
+        player.run.is_touched = true;
     }
     player.restart(scenario, seed);
 }

@@ -276,14 +276,20 @@ impl PageSession {
         let run_id = self.run().id();
         let journal = self.run().timeline().journal().to_vec();
         let is_action = matches!(msg, Msg::Cluster(_) | Msg::MenuKey { .. });
+        let pauses_by_undo = is_undo_or_redo(&msg) && self.player.playback.is_meant_to_play();
         let is_handled =
             self.steer_message_log(&msg) || self.steer_between_runs(&msg) || self.steer_by_hand(&msg);
         if !is_handled {
             self.route(msg);
         }
+        if pauses_by_undo {
+            self.player.playback.is_paused_by_undo = !self.player.is_playing();
+        }
         let run = &mut self.player.run;
         if run.id() == run_id && run.timeline().journal() != journal {
             run.is_touched = true;
+            // The laboratory is to show this change, and not an older copy of the run.
+            run.copy = None;
             // After Undo, for example, it would go on without the step that was taken back.
             self.course.stop_demo();
             self.course.pause_if_changed(&mut self.player);
@@ -431,6 +437,9 @@ impl PageSession {
             self.story = Story::default();
             self.settings = settings_view(&self.player.run.scenario);
         }
+        if changes.new_run && self.run().is_lecture() {
+            self.player.places.set_last_lecture(&self.player.run.place);
+        }
         if changes.new_run || self.course.open().is_some() {
             // Otherwise, the result of the search would later replace the run or the lesson.
             self.counterexamples.stop_search(&mut self.outbox);
@@ -484,6 +493,13 @@ impl PageSession {
             }
         }
     }
+}
+
+/// Whether this message takes back an action or a change of the run, or makes it again.
+fn is_undo_or_redo(msg: &Msg) -> bool {
+    use crate::msg::BranchMsg::{Redo, Undo};
+    use crate::msg::LibraryMsg::{ReturnTo, ReturnToReplaced};
+    matches!(msg, Msg::Branch(Undo | Redo) | Msg::Library(ReturnTo { .. } | ReturnToReplaced))
 }
 
 /// Whether this message can take the run beyond the latest moment that it has reached.

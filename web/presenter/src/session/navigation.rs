@@ -231,6 +231,10 @@ impl<B: Browser> Navigation<B> {
     fn open_link(&self, session: &mut PageSession) -> LinkProgress {
         let link = self.browser.fragment();
         let is_link = fragment::parse(&link).is_some();
+        // An earlier warning must not pass for a failure of this link.
+        if is_link && session.player.notices.current().tone == Tone::Bad {
+            session.update(Msg::DismissNotice);
+        }
         session.update(Msg::OpenLink(link));
         let is_busy = session.is_preparing_run();
         let has_failed = session.player.notices.current().tone == Tone::Bad;

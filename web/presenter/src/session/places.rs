@@ -1,6 +1,7 @@
 //! Keeps a [`Bookmark`] for each [`Place`]. The tab's storage mirrors them, so that they outlast a reload.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
 use super::bookmark::Bookmark;
 use crate::msg::Place;
@@ -9,6 +10,8 @@ use crate::msg::Place;
 pub const NUMBERED_PLACES_MAX: usize = 50;
 /// Ends the id of a frame within the id of a bookmark.
 const END_OF_FRAME_ID: char = '~';
+/// The id under which the storage has the place of the last lecture.
+const LAST_LECTURE: &str = "last-lecture";
 
 /// The part of a tab's storage that has the bookmarks.
 pub trait BookmarkStorage {
@@ -26,6 +29,8 @@ pub(super) struct Places {
     /// What the ids of this page's bookmarks begin with. Only a frame needs it, because frames share the tab's storage.
     prefix: String,
     last_number: u64,
+    /// Where the last run by hand is, if this page has shown one.
+    last_lecture: Option<Place>,
 }
 
 /// A bookmark as JSON.
@@ -51,13 +56,30 @@ impl Places {
     }
 
     pub(super) fn new_place(&mut self) -> Place {
+        Place::Numbered(self.new_number())
+    }
+
+    pub(super) fn new_number(&mut self) -> u64 {
         self.last_number += 1;
-        Place::Numbered(self.last_number)
+        self.last_number
+    }
+
+    /// Returns the place of the last run by hand that the tab has shown.
+    pub(super) fn last_lecture(&self) -> Option<Place> {
+        let stored = || Place::parse(&self.storage.as_ref()?.get(&self.id_of(&LAST_LECTURE))?);
+        self.last_lecture.clone().or_else(stored)
+    }
+
+    pub(super) fn set_last_lecture(&mut self, place: &Place) {
+        self.last_lecture = Some(place.clone());
+        if let Some(storage) = &self.storage {
+            storage.set(&self.id_of(&LAST_LECTURE), &place.to_string());
+        }
     }
 
     /// Returns the id by which the storage and the history know a place.
-    pub(super) fn id_of(&self, place: &Place) -> String {
-        format!("{}{place}", self.prefix)
+    pub(super) fn id_of(&self, name: &dyn Display) -> String {
+        format!("{}{name}", self.prefix)
     }
 
     /// Returns `None` for an id of an earlier version.

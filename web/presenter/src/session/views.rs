@@ -104,11 +104,23 @@ impl PageSession {
         }
     }
 
-    /// Changes the view, and keeps the run if that view can show it. Learn leads from a copy to its lesson.
+    /// Changes the view, and keeps the run if that view can show it. Learn leads from a copy to its lesson, and the
+    /// laboratory back to the copy.
     pub(super) fn switch_view(&mut self, view: PageView) {
         if view != PageView::Laboratory && self.message_log().is_some() {
             // These views explain what happens inside the servers, which messages do not show.
             self.go_to_play(view);
+            return;
+        }
+        if view == PageView::Play && self.run().lesson_to_return_to().is_some() {
+            // Without its card, the run of a lesson makes no sense to a newcomer.
+            self.go_to_play(view);
+            return;
+        }
+        if view == PageView::Laboratory
+            && let Some(copy) = self.course.changed_copy(&self.player)
+            && self.go(&copy, view)
+        {
             return;
         }
         if view == PageView::Play {

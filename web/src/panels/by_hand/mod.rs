@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use mini_raft_course::moves::{Move, SmallMove};
-use mini_raft_presenter::msg::{ByHandMsg, Direction, Msg, PageView, PlaybackMsg};
+use mini_raft_presenter::msg::{ByHandMsg, Direction, PlaybackMsg};
 use mini_raft_presenter::panels::by_hand::view::{LogMark, Place};
 use mini_raft_presenter::session::{Feature, Leads};
 use mini_raft_presenter::t;
@@ -78,7 +78,7 @@ fn checked_line(Line { rule, values, sign }: Line, is_deciding: bool) -> impl In
 pub fn MoveNote() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let view = use_shared().by_hand;
-    let to_play = move |_| dispatcher.send(Msg::SwitchView(PageView::Play));
+    let to_play = move |_| dispatcher.send(ByHandMsg::Begin);
     view! {
         <p class="move-note">
             {move || sentence(&view.read().caption)}

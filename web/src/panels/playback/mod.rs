@@ -33,7 +33,8 @@ pub fn Playback() -> impl IntoView {
         <div class="playback" role="group" aria-label=t!("Playback")>
             <Show when=can_let_run fallback=move || view! { <PlayButton clock/> }><LetItRun/></Show>
             <Show when=move || shared.has(Feature::Undo)><Undo/></Show>
-            <Show when=move || shared.has(Feature::LectureTools) fallback=move || view! { <Steps clock/><Restart/> }><Redo/></Show>
+            <Show when=move || shared.has(Feature::LectureTools) fallback=move || view! { <Steps clock/> }><Redo/></Show>
+            <Restart/>
         </div>
     }
 }
@@ -45,7 +46,7 @@ pub fn SpeedAndClock() -> impl IntoView {
     let clock = use_run().view(Refresh::Frame, clock_view);
     view! {
         <Show when=move || shared.has(Feature::LectureTools) fallback=Speed>
-            <Show when=move || !shared.has(Feature::Moves)><div class="lecture-time rare"><Steps clock/><Restart/><Speed/></div></Show>
+            <Show when=move || !shared.has(Feature::Moves)><div class="lecture-time rare"><Steps clock/><Speed/></div></Show>
         </Show>
         <Show when=move || shared.shows(Part::Laboratory) fallback=move || view! { <HiddenClock clock/> }><Clock clock/></Show>
     }

@@ -83,7 +83,14 @@ impl PageSession {
         self.course.stop_demo();
         // The user's first action in the run of a common question lets that run go on, so that its effect is seen.
         let takes_over_faq = self.is_faq_untouched();
+        // Nobody has asked for that pause, and in it the action would seem to have no effect.
+        let screen = self.screen();
+        let resumes =
+            self.player.playback.is_paused_by_undo && screen.view == PageView::Play && screen.is_free_run();
         let began_branch = self.player.commit(draft, events);
+        if resumes {
+            self.player.set_playing(true);
+        }
         if takes_over_faq {
             self.take_over_faq();
         }

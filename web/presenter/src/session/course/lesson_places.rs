@@ -22,6 +22,15 @@ pub(in crate::session) struct LessonBookmark {
     pub(super) state: AttemptState,
 }
 
+/// Where the laboratory keeps its copy of a card's run.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(in crate::session) struct CardCopy {
+    /// The number of its place.
+    number: u64,
+    /// The position of the card. Several cards may share one run.
+    position: usize,
+}
+
 impl Course {
     /// Brings the lesson and the run on the screen into line, after a change of either or of the view.
     pub(in crate::session) fn follow_place(&mut self, view: PageView, player: &mut Player) {
@@ -32,12 +41,24 @@ impl Course {
         }
         // The next screen discards the run of a card, so what the user does in another view needs its own place.
         if view != PageView::Learn && matches!(player.run.place, Place::Lesson(_)) {
-            player.go_on_with_copy();
+            let number = player.places.new_number();
+            player.run.copy =
+                self.owner_of(&player.run).map(|open| CardCopy { number, position: open.attempt.position() });
+            player.go_on_with_copy(Place::Numbered(number));
         }
         self.has_card = view == PageView::Learn && player.run.lesson_to_return_to().is_some();
         if !self.has_card || !self.owns(&player.run) {
             self.stop_demo();
         }
+    }
+
+    /// Returns the place of the copy that the user has changed since the present card appeared, if there is one.
+    pub(in crate::session) fn changed_copy(&self, player: &Player) -> Option<Place> {
+        let position = self.lesson_of(&player.run)?.attempt.position();
+        let copy = player.run.copy.filter(|copy| copy.position == position)?;
+        let place = Place::Numbered(copy.number);
+        let is_changed = player.places.get(&place)?.into_run()?.is_touched?;
+        is_changed.then_some(place)
     }
 
     /// Opens the lesson to which Learn leads from the run on the screen, but keeps that run. Returns whether there is one.

@@ -24,7 +24,7 @@ use mini_raft_course::syllabus::Syllabus;
 
 pub use self::answers::{CheckedChoice, choices};
 pub use self::author::{lesson_draft, lesson_key, lesson_suggestions, question_suggestions};
-pub(super) use self::lesson_places::LessonBookmark;
+pub(super) use self::lesson_places::{CardCopy, LessonBookmark};
 pub use self::open_lesson::OpenLesson;
 pub use self::shown_parts::{Highlight, named_node};
 use super::outbox::{Download, Outbox};

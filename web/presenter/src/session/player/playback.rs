@@ -13,6 +13,8 @@ pub struct Playback {
     is_playing: bool,
     /// Whether playback is paused only because a message is selected. It continues when the message is deselected.
     is_paused_for_message: bool,
+    /// Whether playback is paused only because Undo, Redo or *Return to it* has led to another moment.
+    pub(in crate::session) is_paused_by_undo: bool,
     /// Whether playback follows the present of a live cluster.
     pub(in crate::session) follows_live: bool,
     speed: f64,
@@ -30,6 +32,7 @@ impl Playback {
         Playback {
             is_playing: true,
             is_paused_for_message: false,
+            is_paused_by_undo: false,
             follows_live: false,
             speed,
             free_play_speed: speed,
@@ -46,6 +49,12 @@ impl Playback {
         self.is_playing = playing;
         self.follows_live &= playing;
         self.is_paused_for_message = false;
+        self.is_paused_by_undo = false;
+    }
+
+    /// Whether it plays, or the page has paused it without being asked to.
+    pub(in crate::session) fn is_meant_to_play(&self) -> bool {
+        self.is_playing || self.is_paused_for_message || self.is_paused_by_undo
     }
 
     /// Pauses for as long as a message is selected.

@@ -68,7 +68,8 @@ impl Player {
 
     /// Starts the present run again, from this scenario and seed.
     pub(in crate::session) fn restart(&mut self, scenario: Scenario, seed: u64) {
-        let mut run = ActiveRun::start(scenario, self.run.library_index, seed, self.playback.speed());
+        let library_index = self.run.library_index.filter(|_| scenario == self.run.scenario);
+        let mut run = ActiveRun::start(scenario, library_index, seed, self.playback.speed());
         run.is_touched = seed != self.run.seed;
         self.begin_again(run);
     }
@@ -159,10 +160,11 @@ impl Player {
         self.places.put(place, &bookmark);
     }
 
-    /// Stores the run at its place, and goes on with a copy at a new one.
-    pub(in crate::session) fn go_on_with_copy(&mut self) {
+    /// Stores the run at its place, and goes on with a copy at this new one.
+    pub(in crate::session) fn go_on_with_copy(&mut self, place: Place) {
         self.save();
-        self.run.place = self.places.new_place();
+        self.run.place = place;
+        self.run.copy = None;
         self.run.is_touched = false;
         self.run.replaced = ReplacedRuns::default();
         // The replaced runs stay at the old place.

@@ -24,7 +24,7 @@ pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
 use self::history::{EventHistory, first_wanted};
 use super::counterexample::Case;
-use super::course::LessonBookmark;
+use super::course::{CardCopy, LessonBookmark};
 use super::replaced_runs::ReplacedRuns;
 use crate::analysis::Analysis;
 use crate::analysis::series::WholePast;
@@ -71,6 +71,8 @@ pub struct ActiveRun {
     pub(super) lesson: Option<LessonBookmark>,
     /// The lesson from which the user has opened this run.
     pub(super) opened_from: Option<LessonBookmark>,
+    /// The copy of a card's run that the laboratory has shown last.
+    pub(super) copy: Option<CardCopy>,
     pub(super) counterexample: Option<Rc<Case>>,
     /// The other runs of its place.
     pub(super) replaced: ReplacedRuns,
@@ -105,6 +107,7 @@ impl ActiveRun {
             is_touched: false,
             lesson: None,
             opened_from: None,
+            copy: None,
             counterexample: None,
             replaced: ReplacedRuns::default(),
             undo_count: 0,
@@ -188,6 +191,14 @@ impl ActiveRun {
     /// The lesson to which Learn leads from this run.
     pub(super) fn lesson_to_return_to(&self) -> Option<&LessonBookmark> {
         self.lesson.as_ref().or(self.opened_from.as_ref())
+    }
+
+    /// Whether this is a run by hand that belongs to no lesson, no answer and no counterexample.
+    pub(super) fn is_lecture(&self) -> bool {
+        self.began_by_hand
+            && self.lesson_to_return_to().is_none()
+            && self.faq_entry.is_none()
+            && self.counterexample.is_none()
     }
 
     /// Whether this is free play: the first scenario of the library, which has no end and no speed of its own.

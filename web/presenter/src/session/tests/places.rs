@@ -1,5 +1,7 @@
 //! Play, the lecture, each task and anything else keep their own run, and Undo brings back one that was replaced.
 
+use mini_raft_course::typed_logs::TypedLogs;
+
 use super::fake_browser::{FakeBrowser, Tab};
 use super::*;
 use crate::msg::PageView::{Laboratory, Learn, Play};
@@ -69,6 +71,116 @@ fn start_over_empties_a_lecture_from_which_a_rule_was_left_out() {
     assert_eq!(tab.session.world().setup().without.len(), 1);
     tab.send(BranchMsg::Undo);
     assert_eq!(tab.session.run().moves().len(), 1);
+}
+
+#[test]
+fn teach_by_hand_returns_to_the_last_run_by_hand() {
+    let typed = TypedLogs::from_link("a=1,2,leader/b=1/c=1").ok().and_then(|logs| logs.by_hand());
+    let typed = Msg::OpenScenario(Box::new(typed.expect("the logs can exist")));
+    for open in [typed, Msg::OpenLink("#s=paper_figure8_d".to_owned())] {
+        let mut tab = Tab::at("#view=play");
+        tab.send(ByHandMsg::Begin);
+        tab.send(open);
+        tab.crash(2);
+        let left = tab.session.run().branches().save();
+        for reloads in [false, true] {
+            tab.send(LibraryMsg::ReturnToPlayScenario);
+            if reloads {
+                tab.reload();
+            }
+            tab.send(ByHandMsg::Begin);
+            assert_eq!((tab.leads(), &tab.session.run().branches().save()), (Leads::Lecture, &left));
+        }
+    }
+}
+
+#[test]
+fn start_over_empties_the_lecture_of_a_link_and_undo_brings_its_moves_back() {
+    let mut tab = Tab::at("#s=paper_figure8_d");
+    let count = tab.session.run().moves().len();
+    let names = tab.session.names();
+    tab.start_over();
+    tab.start_over();
+    tab.reload();
+    assert!(count > 0 && tab.session.run().is_by_hand() && tab.session.run().moves().is_empty());
+    assert_eq!(tab.session.names().in_text("node-0"), names.in_text("node-0"));
+    tab.send(BranchMsg::Undo);
+    assert_eq!(tab.session.run().moves().len(), count);
+}
+
+#[test]
+fn the_tab_play_leads_from_a_lesson_to_the_run_of_play() {
+    for link in ["#lesson=0", "#lesson=2.5", "#questions=1.2"] {
+        for view in [Learn, Laboratory] {
+            let mut tab = Tab::at("#view=play");
+            tab.crash(3);
+            tab.follow(link);
+            tab.send(Msg::SwitchView(view));
+            tab.send(Msg::SwitchView(Play));
+            assert!(tab.session.shows_first_example(), "{link}");
+            assert_eq!((tab.session.view(), tab.crashed()), (Play, vec![3]));
+        }
+    }
+}
+
+#[test]
+fn the_laboratory_returns_to_its_copy_until_the_card_is_changed_or_left() {
+    let leave: [Msg; 2] = [ClusterMsg::Crash(4).into(), CourseMsg::Turn(Direction::Next).into()];
+    for msg in leave {
+        let mut tab = Tab::at("#lesson=2.1");
+        tab.crash_in_laboratory();
+        tab.send(Msg::SwitchView(Learn));
+        tab.reload();
+        tab.send(Msg::SwitchView(Laboratory));
+        assert_eq!(tab.crashed(), [1, 2]);
+        tab.send(Msg::SwitchView(Learn));
+        tab.send(msg);
+        let on_screen = tab.session.run().branches().save();
+        tab.send(Msg::SwitchView(Laboratory));
+        assert_eq!(tab.session.run().branches().save(), on_screen);
+    }
+}
+
+#[test]
+fn a_wrong_link_does_not_spoil_the_next_one() {
+    for link in ["#view=learn", "#view=laboratory", "#faq", "#projector"] {
+        let mut tab = Tab::at("#lesson=99");
+        assert!(tab.notice().starts_with("The link cannot be opened"));
+        tab.follow(link);
+        assert_eq!(tab.notice(), "", "{link}");
+        tab.reload();
+        assert_eq!(tab.notice(), "", "{link}");
+    }
+}
+
+#[test]
+fn in_play_an_action_ends_the_pause_of_undo_but_not_that_of_the_user() {
+    let undo = || Msg::from(BranchMsg::Undo);
+    let pause = || Msg::from(PlaybackMsg::Pause);
+    let start_over = || Msg::from(LibraryMsg::Restart { seed: 1 });
+    for (msgs, resumes) in [
+        (vec![undo()], true),
+        (vec![undo(), undo(), BranchMsg::Redo.into()], true),
+        (vec![start_over(), undo()], true),
+        (vec![start_over(), LibraryMsg::ReturnToReplaced.into()], true),
+        (vec![pause(), undo()], false),
+        (vec![undo(), PlaybackMsg::Seek { at_us: 0 }.into()], false),
+        (vec![Msg::SwitchView(Laboratory), undo()], false),
+        (
+            vec![ByHandMsg::Begin.into(), ByHandMsg::LetItRun.into(), ClusterMsg::Crash(1).into(), undo()],
+            false,
+        ),
+    ] {
+        let mut tab = Tab::at("#view=play");
+        tab.crash(3);
+        for msg in msgs.clone() {
+            tab.send(msg);
+            tab.frame(300.0);
+        }
+        assert!(!tab.session.player.is_playing(), "{msgs:?}");
+        tab.send(ClusterMsg::CutBoth(0, 2));
+        assert_eq!(tab.session.player.is_playing(), resumes, "{msgs:?}");
+    }
 }
 
 #[test]

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::fake_browser::Tab;
 use super::*;
 use crate::cluster_view::run_source::RunSource;
-use crate::msg::{BranchMsg, ByHandMsg, CourseMsg, Msg, PageView, Unit};
+use crate::msg::{BranchMsg, CourseMsg, Msg, PageView, Unit};
 
 macro_rules! released {
     ($path:literal) => {
@@ -215,8 +215,11 @@ fn an_old_bookmark_fills_an_empty_place_and_is_otherwise_a_copy() {
     tab.send(ClusterMsg::Crash(4));
     tab.back();
     assert_eq!(tab.session.run().moves().len(), saved);
-    tab.send(ByHandMsg::Begin);
-    assert_eq!(tab.session.run().moves().len(), saved + 1);
+    tab.forward();
+    assert_eq!(
+        (tab.session.place(), tab.session.run().moves().len()),
+        (&crate::msg::Place::Lecture, saved + 1)
+    );
 }
 
 #[test]

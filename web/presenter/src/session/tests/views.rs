@@ -53,8 +53,7 @@ fn the_changed_play_scenario_returns_after_a_lesson() {
     let before = (session.now(), session.run().branches().save());
     session.update(CourseMsg::Open(Unit::Lesson(1)));
     session.update(Msg::SwitchView(Play));
-    assert!(session.view() == Play && !session.shows_play_scenario());
-    session.update(LibraryMsg::ReturnToPlayScenario);
+    assert_eq!(session.view(), Play);
     assert_eq!((session.now(), session.run().branches().save()), before);
 }
 

@@ -44,6 +44,8 @@ pub(super) struct Run {
     pub(super) was_shown: bool,
     /// Whether a lesson has made some of its steps, which Undo could take back too.
     pub(super) has_steps_of_lesson: bool,
+    /// The laboratory's last copy of a card's run, until the visitor acts on the card.
+    pub(super) copy: Option<Key>,
 }
 
 impl Run {
@@ -57,6 +59,7 @@ impl Run {
             is_touched: false,
             was_shown: false,
             has_steps_of_lesson: false,
+            copy: None,
         }
     }
 }

@@ -96,6 +96,7 @@ impl Visitor<'_> {
         run.before_actions.push(std::mem::replace(&mut run.journal, journal));
         run.undone.clear();
         run.is_touched = true;
+        run.copy = None;
     }
 
     /// The model knows neither the steps that a lesson has made, nor when a card drops its replaced runs.
@@ -203,15 +204,33 @@ impl Visitor<'_> {
         let key = self.model.entry().key;
         match (key, self.model.runs().way_back) {
             (_, Some(lesson)) if view == Learn => self.expect_lesson_as_left(lesson),
-            (Key::Cards(lesson), _) if view != Learn => {
-                let copy =
-                    Run { is_touched: false, has_steps_of_lesson: true, ..self.model.runs().present.clone() };
-                let copy = Run { before_actions: Vec::new(), ..copy };
-                let key = self.model.add_place(Runs { way_back: Some(lesson), ..Runs::new(copy) });
-                self.model.go(key, view);
+            (_, way_back) if view == Play && key.lesson().or(way_back).is_some() => {
+                self.model.go(Key::Play, Play)
+            }
+            (Key::Cards(lesson), _) if view == Laboratory => {
+                let copy = self.copy_of_card(lesson);
+                self.model.go(copy, view);
             }
             _ => self.model.go(key, view),
         }
+    }
+
+    /// Returns the place of the card's copy if the visitor has changed that, and otherwise of a new one.
+    fn copy_of_card(&mut self, lesson: usize) -> Key {
+        let run = self.model.runs().present.clone();
+        if let Some(key) = run.copy.filter(|key| self.model.places[key].present.is_touched) {
+            return key;
+        }
+        let copy = Run {
+            is_touched: false,
+            has_steps_of_lesson: true,
+            before_actions: Vec::new(),
+            copy: None,
+            ..run
+        };
+        let key = self.model.add_place(Runs { way_back: Some(lesson), ..Runs::new(copy) });
+        self.model.runs().present.copy = Some(key);
+        key
     }
 
     fn expect_lesson_as_left(&mut self, lesson: usize) {
