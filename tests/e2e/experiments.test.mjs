@@ -3,13 +3,20 @@
 import assert from "node:assert/strict";
 
 import { installWalk } from "./course-walk.mjs";
-import { pageTest } from "./harness.mjs";
-import { assertSafe, holds, isInSight, speed, viewIs } from "./page-actions.mjs";
+import { pageTest, sweep } from "./harness.mjs";
+import { assertSafe, holds, isInSight, speed, tapInSight, viewIs } from "./page-actions.mjs";
 
 const VISITOR = { firstVisit: true, reducedMotion: "reduce" };
 
 pageTest("A visitor who follows the card gets through all experiments with its button", VISITOR, ({ page }) => followCard(page, (button, force) => button.click({ force })));
-pageTest("So does a visitor with a phone", { ...VISITOR, viewport: { width: 360, height: 640 }, hasTouch: true }, ({ page }) => followCard(page, (button, force) => button.tap({ force })));
+for (const viewport of sweep([{ width: 360, height: 560 }, { width: 360, height: 640 }, { width: 667, height: 375 }], 2)) {
+  pageTest(`So does a visitor with a phone of ${viewport.width} × ${viewport.height} pixels, without scrolling`, { ...VISITOR, viewport, hasTouch: true }, ({ page }) =>
+    followCard(page, async (button) => {
+      for (const part of [page.locator(".experiment-step > p"), page.locator(".log-row > .log-name").last()]) assert.ok(await isInSight(part), `${part}`);
+      await tapInSight(button);
+    }),
+  );
+}
 pageTest("So does a visitor with a keyboard", VISITOR, ({ page }) => followCard(page, (button) => button.press("Enter")));
 
 /** Runs in the page. While `window.holdsTimers` is true, no long timer ends, so two presses are quick on any machine. */
@@ -57,6 +64,7 @@ async function followCard(page, press) {
   assert.equal(results.size, dots.length, `each experiment has its own result: ${[...results]}`);
   await assertSafe(page);
   assert.equal(await page.locator(".experiment-count").textContent(), `All ${dots.length} done`);
-  await step.getByRole("button", { name: "To the course" }).click();
+  await step.getByText("Rome never had a majority, and nothing committed is lost.").waitFor();
+  await press(step.getByRole("button", { name: "To the course", disabled: false }), false);
   await viewIs(page, "learn");
 }

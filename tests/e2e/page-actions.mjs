@@ -277,3 +277,11 @@ export function isInSight(locator) {
     return isInside && element.contains(document.elementFromPoint((left + right) / 2, (top + bottom) / 2));
   });
 }
+
+/** Taps the middle of an element, which must be in sight. Playwright's own tap would scroll to it first. */
+export async function tapInSight(locator) {
+  await locator.waitFor();
+  assert.ok(await isInSight(locator), `${locator} is not in sight`);
+  const { x, y, width, height } = await locator.boundingBox();
+  await locator.page().touchscreen.tap(x + width / 2, y + height / 2);
+}

@@ -6,6 +6,7 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::graphics::sizes::CSS_VARIABLES;
 use mini_raft_presenter::links::fragment;
 use mini_raft_presenter::msg::{Embedding, Msg, PageView, Projector, Regions, Selection};
+use mini_raft_presenter::panels::experiment::view::has_experiments;
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
 use mini_raft_presenter::panels::speech::page_title;
 use mini_raft_presenter::session::{Feature, Leads, Narration, PageSession};
@@ -155,6 +156,9 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     let subject =
         move || (shared.are_logs_the_subject.get() && !shared.shows(Part::Laboratory)).then_some("logs");
     let has_many_servers = Memo::new(move |_| shared.stage.read().nodes.len() >= MANY_SERVERS);
+    let has_experiment = use_run().view(Refresh::Event, |session| {
+        session.screen().has(Feature::Experiments) && has_experiments(session)
+    });
     provide_lesson();
     provide_counterexample();
     let drawers = Drawers::default();
@@ -165,6 +169,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     view! {
         <div
             class="page"
+            class:has-experiment=move || has_experiment.get()
             class:has-moves=move || shared.has(Feature::Moves)
             class:is-lecture=move || shared.has(Feature::LectureTools)
             class:stage-only=move || !shared.has(Feature::Column)
@@ -177,7 +182,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             data-message-log=move || shared.has(Feature::Findings).then_some("")
             style=("--foot-height", move || format!("{}px", foot_height.get()))
             data-drawer=move || drawers.names()
-            on:click=move |click| drawers.close_after_click(&click)
+            on:click:capture=move |click| drawers.close_after_click(&click)
             on:keydown=move |key| if key.key() == "Escape" { drawers.close() }
         >
             <Show when=move || shared.has(Feature::TopBar) fallback=FrameHeader><TopBar/></Show>

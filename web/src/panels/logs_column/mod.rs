@@ -30,11 +30,12 @@ pub fn LogsColumn() -> impl IntoView {
     view! {
         <section class="logs-column" class:has-reason=has_reason class:has-large-lease=has_large_lease aria-label=t!("Logs and data")>
             <div class="guide">
-                <Show when=move || shared.has(Feature::Introduction)><Headline/><Experiment/></Show>
+                <Show when=move || shared.has(Feature::Introduction)><Headline/></Show>
                 {move || shared.faq_entry.get().map(|entry| view! { <Answer entry/> })}
                 <Show when=move || shared.shows(Part::TimerSettings) && !shared.shows(Part::Laboratory)><TimerSettings/></Show>
                 <Intro/>
             </div>
+            <Show when=move || shared.has(Feature::Introduction)><Experiment/></Show>
             <Show when=move || shared.shows(Part::Laboratory) fallback=Logs><InEnglish><Logs/></InEnglish></Show>
             <Detail/>
             <Show when=move || shared.has(Feature::DataBelowLogs)><ServerData/></Show>

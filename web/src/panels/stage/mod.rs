@@ -60,7 +60,7 @@ use crate::panels::source::LostConnection;
 use crate::state::{Refresh, deduplicated, effect, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_finger, named, watch_size};
 
-/// The stage with its hints and menus.
+/// The stage with its hints and menus. A press on its background clears the selection.
 #[component]
 pub fn Stage() -> impl IntoView {
     let run = use_run();
@@ -96,6 +96,25 @@ pub fn Stage() -> impl IntoView {
     let drawing = Memo::new(move |_| drawing(&scene.read(), &badges.read()));
     let ring = NodeRef::<Div>::new();
     let pointer = Pointer::new(ring, links, drawing);
+    let clear_if_on_background = move || {
+        if pointer.presses_background() {
+            dispatcher.select(Selection::Nothing);
+            open.set(None);
+        }
+    };
+    let on_down = move |event: PointerEvent| {
+        pointer.press(&event);
+        // A finger may be about to scroll the page, so it presses only when it is lifted.
+        if !is_finger(&event) {
+            clear_if_on_background();
+        }
+    };
+    let on_up = move |event: PointerEvent| {
+        if is_finger(&event) {
+            clear_if_on_background();
+        }
+        pointer.follow(&event);
+    };
     let resized = move |width, height| dispatcher.send(Msg::StageSize { width, height });
     view! {
         <div class="stage">
@@ -106,8 +125,8 @@ pub fn Stage() -> impl IntoView {
                 on:pointerover=move |event| pointer.follow(&event)
                 on:pointermove=move |event| pointer.follow(&event)
                 on:pointerleave=move |_| pointer.leave()
-                on:pointerdown:capture=move |event| pointer.press(&event)
-                on:pointerup=move |event| pointer.follow(&event)
+                on:pointerdown:capture=on_down
+                on:pointerup=on_up
                 on:pointercancel=move |_| pointer.cancel()
                 on:click:capture=move |click| pointer.click(&click)
                 on:contextmenu:capture=move |event| pointer.open_menu(&event)
@@ -126,8 +145,7 @@ pub fn Stage() -> impl IntoView {
     }
 }
 
-/// The stage's SVG, from back to front. A press on its background clears the selection, and may begin the line of a
-/// partition.
+/// The stage's SVG, from back to front. A press on its background may begin the line of a partition.
 ///
 /// `waiting` has the messages that wait in a run by hand, and `open` the link whose menu of such messages is open.
 #[component]
@@ -159,27 +177,10 @@ fn StageSvg(
         taken.extend(&drawing.read().taken);
         stacks(&waiting.read(), &scene.read().geometry, &taken)
     });
-    let clear_selection = move || {
-        dispatcher.select(Selection::Nothing);
-        open.set(None);
-    };
     let on_down = move |event: PointerEvent| {
-        if !pointer.presses_background() {
-            return;
-        }
-        // A finger may be about to scroll the page, so it presses only when it is lifted.
-        if !is_finger(&event) {
-            clear_selection();
-        }
-        if untrack(|| shared.shows(Part::Cuts)) {
+        if pointer.presses_background() && untrack(|| shared.shows(Part::Cuts)) {
             lasso.begin(&event);
         }
-    };
-    let on_up = move |event: PointerEvent| {
-        if is_finger(&event) && pointer.presses_background() {
-            clear_selection();
-        }
-        lasso.end();
     };
     let view_box = move || {
         let geometry = &links.read().geometry;
@@ -196,7 +197,7 @@ fn StageSvg(
             data-draws=move || is_drawing.get().to_string()
             on:pointerdown=on_down
             on:pointermove=move |event| lasso.extend(&event)
-            on:pointerup=on_up
+            on:pointerup=move |_| lasso.end()
             on:pointercancel=move |_| lasso.cancel()
         >
             <defs>
