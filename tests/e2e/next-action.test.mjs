@@ -38,7 +38,6 @@ pageTest("A tap that closes a menu cuts no link and crashes no server, and the n
   const menus = [
     [page.locator('[data-node="node-0"] .node-body'), menu(page, "node-0")],
     [button(page, "More controls"), page.getByRole("slider", { name: "Speed" })],
-    [button(page, "Guarantees kept"), page.locator("#checks-list")],
   ];
   for (const [opener, content] of menus) {
     for (const tap of [tapLink, tapPower]) {
@@ -66,6 +65,9 @@ pageTest("A click that closes a menu cuts no link, but another server opens its 
   assert.equal(await page.locator(".lit").count(), 0);
   await page.mouse.click(x, y);
   await menu(page, "node-0").waitFor({ state: "detached" });
+  await button(page, "Guarantees kept").click();
+  await page.mouse.click(x, y);
+  await page.locator("#checks-list").waitFor({ state: "hidden" });
   assert.equal(await page.locator('[data-cut="true"]').count(), 0);
   await page.mouse.click(x, y);
   await cutIs(page, "node-2", "node-3", true);
