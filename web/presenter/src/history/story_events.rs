@@ -65,7 +65,7 @@ impl StoryEvents {
         self.next = self.next.min(first).min(thinned_from);
         let next = self.next;
         self.events.retain(|event| event.seq < next);
-        self.forgotten = self.forgotten.map(|forgotten| forgotten.min(next));
+        self.forgotten = self.forgotten.filter(|_| next > 0).map(|forgotten| forgotten.min(next));
         next
     }
 

@@ -9,7 +9,7 @@ use web_sys::{Element, PointerEvent};
 
 use crate::panels::intro::Intro;
 use crate::state::{Refresh, effect, use_dispatcher, use_run, use_shared};
-use crate::ui::{For, named, sentence};
+use crate::ui::{For, sentence};
 
 /// A line counts as in sight if no more than this is hidden, in pixels. Positions are rounded.
 const SLACK_PX: f64 = 4.0;
@@ -118,7 +118,7 @@ fn Line(view: Memo<StoryView>, line: StoryLine, on_key_moment: Callback<()>) -> 
     });
     let words = move || {
         let StoryLine { subject: (name, hue), text, .. } = line.get();
-        let subject = (!name.is_empty()).then(|| view! { <b translate="no" data-hue=hue>{named(&name)}</b> });
+        let subject = (!name.is_empty()).then(|| view! { <b translate="no" data-hue=hue>{name}</b> });
         (subject, sentence(text))
     };
     let note = move || {

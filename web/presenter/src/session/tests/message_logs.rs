@@ -89,8 +89,7 @@ fn the_story_of_a_log_counts_no_votes_and_no_entries() {
     log.add(json!({"ev": "restart", "node": "c"}));
     log.append(0, &json!([{"term": 1, "command": "x"}]), true);
     log.append(2, &json!([]), false);
-    let expected =
-        ["node-0 leads term 1.", "node-2 crashes.", "node-2 restarts.", "The rule matching-kept is broken."];
+    let expected = ["a leads term 1.", "c crashes.", "c restarts.", "The rule matching-kept is broken."];
     assert_eq!(told(&opened(&log)), expected);
 }
 

@@ -11,6 +11,7 @@ use crate::analysis::story::{Happening, Line};
 use crate::graphics::term_colour::hue;
 use crate::msg::{Msg, PageView, PlaybackMsg, SelectionMsg};
 use crate::session::{Feature, PageSession, RunKind};
+use crate::text::Names;
 
 /// Maximum number of lines before the present moment, unless somebody reads an earlier one.
 const PAST_MAX: usize = 100;
@@ -33,7 +34,7 @@ pub struct StoryLine {
     /// When it begins, in microseconds of the run.
     pub at_us: u64,
     pub mark: Mark,
-    /// The server with which the line begins, or nothing, and the hue of its term.
+    /// The name of the server with which the line begins, or nothing, and the hue of its term.
     pub subject: (String, Option<u8>),
     /// The rest of the sentence.
     pub text: String,
@@ -93,7 +94,8 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
     let kept = read_from.map(|event| all.partition_point(|line| line.event.seq < event));
     let first = kept.filter(|kept| *kept <= present).unwrap_or(present.saturating_sub(PAST_MAX));
     let end = all.len().min(first + LINES_MAX);
-    let listed = all[first..end].iter().map(|line| story_line(line, screen.run, past_count));
+    let names = run.names();
+    let listed = all[first..end].iter().map(|line| story_line(line, screen.run, &names, past_count));
     let mut view = StoryView {
         lines: listed.collect(),
         has_earlier: first > 0 || !is_whole,
@@ -111,10 +113,10 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
     view
 }
 
-fn story_line(line: &Line, kind: RunKind, past_count: u64) -> StoryLine {
+fn story_line(line: &Line, kind: RunKind, names: &Names, past_count: u64) -> StoryLine {
     let event = line.event;
     let Words { text, note } = words(line, kind);
-    let (subject, text) = split_subject(event, text);
+    let (subject, text) = split_subject(event, names, text);
     let (mark, note_from) = match (&line.happening, &event.kind) {
         (Happening::Leads { commits, .. }, _) => (Mark::Leader, commits.map(|commits| commits.since)),
         (Happening::Request { answer }, _) => (Mark::Dot, answer.map(|answer| answer.seq)),
@@ -135,10 +137,12 @@ fn story_line(line: &Line, kind: RunKind, past_count: u64) -> StoryLine {
 }
 
 /// Splits the name of the event's server off a sentence that is about this server alone.
-fn split_subject(event: &Event, text: String) -> (String, String) {
-    let name = event.node.map(|node| node.to_string()).unwrap_or_default();
-    match text.strip_prefix(&name) {
-        Some(rest) if rest.starts_with(' ') && !rest.starts_with(" and ") => (name, rest.to_owned()),
+fn split_subject(event: &Event, names: &Names, text: String) -> (String, String) {
+    let Some(node) = event.node else { return (String::new(), text) };
+    match text.strip_prefix(&node.to_string()) {
+        Some(rest) if rest.starts_with(' ') && !rest.starts_with(" and ") => {
+            (names.node(node.0), rest.to_owned())
+        }
         _ => (String::new(), text),
     }
 }

@@ -99,6 +99,18 @@ fn a_request_gets_its_answer_and_a_lost_entry_its_line() {
 }
 
 #[test]
+fn the_two_directions_of_a_link_count_as_one() {
+    let text = r#"{"version": 1, "nodes": 3, "until_ms": 100, "steps": [
+        {"at_ms": 10, "do": "cut", "from": "node-0", "to": "node-2", "both": false},
+        {"at_ms": 10, "do": "cut", "from": "node-1", "to": "node-2", "both": false},
+        {"at_ms": 10, "do": "cut", "from": "node-2", "to": "node-0", "both": false},
+        {"at_ms": 10, "do": "cut", "from": "node-2", "to": "node-1", "both": false}]}"#;
+    let mut session = in_laboratory(&Scenario::from_json(text).expect("the scenario is valid"));
+    run_to(&mut session, 20);
+    assert_eq!(told(&session), ["2 links of node-2 are cut. They lead to node-0 and node-1."]);
+}
+
+#[test]
 fn the_elections_of_an_isolated_server_share_one_line() {
     let mut session = in_laboratory(&scenario(1, 3, PAPER));
     run_to(&mut session, 1_000);
@@ -131,7 +143,7 @@ fn a_lecture_has_a_story() {
     let mut session = lectures::typed("1/1/1");
     session.update(ClusterMsg::Elect(1));
     session.update(PlaybackMsg::RunTo { at_us: session.run().end_of_move().0 });
-    assert!(told(&session).iter().any(|line| line.starts_with("node-1 wins term 2")), "{:?}", told(&session));
+    assert!(told(&session).iter().any(|line| line.starts_with("S2 wins term 2")), "{:?}", told(&session));
 }
 
 /// Returns a run in which the leader hands over so many times, ten times a second.

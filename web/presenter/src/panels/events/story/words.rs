@@ -90,17 +90,35 @@ fn failed_elections(candidates: &[NodeId], is_repeated: bool) -> Words {
 
 /// Words the cuts or the repairs of one moment.
 fn links(first: &Event, others: &[&Event]) -> Words {
-    let all: Vec<LinkTargets> =
-        std::iter::once(&first).chain(others).filter_map(|event| link(event)).collect();
-    let change =
-        if matches!(first.kind, EventKind::Fault(Command::Cut { .. })) { "are cut" } else { "work again" };
-    let from = all[0].from;
-    if !all.iter().all(|link| link.from == from && link.both) {
+    let all = paired(std::iter::once(&first).chain(others).filter_map(|event| link(event)));
+    let is_cut = matches!(first.kind, EventKind::Fault(Command::Cut { .. }));
+    let LinkTargets { from, to, both } = all[0];
+    if all.len() == 1 {
+        let command =
+            if is_cut { Command::Cut { from, to, both } } else { Command::Heal { link: Some(all[0]) } };
+        return plain(format!("{}.", capital(text::command(&command))));
+    }
+    let change = if is_cut { "are cut" } else { "work again" };
+    let is_hub = |hub: &Target| all.iter().all(|link| link.both && [link.from, link.to].contains(hub));
+    let Some(hub) = [from, to].into_iter().find(is_hub) else {
         let arrows: Vec<String> = all.iter().map(arrow).collect();
         return noted(format!("{} links {change}.", all.len()), text::enumerated(&arrows));
+    };
+    let ends: Vec<Target> =
+        all.iter().map(|link| if link.from == hub { link.to } else { link.from }).collect();
+    noted(format!("{} links of {hub} {change}.", all.len()), format!("They lead to {}.", listed(&ends)))
+}
+
+/// Joins the two directions of each link. A real cluster reports them one by one.
+fn paired(directions: impl Iterator<Item = LinkTargets>) -> Vec<LinkTargets> {
+    let mut links: Vec<LinkTargets> = Vec::new();
+    for direction in directions {
+        match links.iter_mut().find(|link| (link.from, link.to) == (direction.to, direction.from)) {
+            Some(opposite) => opposite.both = true,
+            None => links.push(direction),
+        }
     }
-    let ends: Vec<Target> = all.iter().map(|link| link.to).collect();
-    noted(format!("{} links of {from} {change}.", all.len()), format!("They lead to {}.", listed(&ends)))
+    links
 }
 
 fn link(event: &Event) -> Option<LinkTargets> {
