@@ -48,7 +48,7 @@ fn a_crash_and_a_split_take_seven_lines() {
         "node-4 wins term 2 with 3 votes. It commits entries 7 to 9.",
         "node-3 restarts with 6 entries.",
         "The network splits. node-3 and node-4 are cut off.",
-        "node-4 steps down. It reaches 2 of 5, and needs 3.",
+        "node-4 steps down. It hears only 2 of 5, and needs 3.",
         "node-2 wins term 3 with 3 votes. It commits entries 10 to 15.",
     ];
     assert_eq!(told(&session), expected);

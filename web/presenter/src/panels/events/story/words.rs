@@ -61,8 +61,8 @@ pub(super) fn words(line: &Line, kind: RunKind) -> Words {
 fn reason_to_step_down(why: &RoleReason) -> String {
     match why {
         RoleReason::QuorumLost { heard, needed, missing, .. } => match missing.as_slice().len() {
-            0 => format!("It reaches {heard}, and needs {needed}."),
-            silent => format!("It reaches {heard} of {}, and needs {needed}.", *heard as usize + silent),
+            0 => format!("It hears only {heard}, and needs {needed}."),
+            silent => format!("It hears only {heard} of {}, and needs {needed}.", *heard as usize + silent),
         },
         RoleReason::HigherTerm { from, term, .. } => {
             format!("It hears of the higher term {term} from {from}.")
