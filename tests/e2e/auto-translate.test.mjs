@@ -65,7 +65,7 @@ pageTest("Every kind of page of a lesson follows under a translator", AFTER_ELEC
   }
 });
 
-pageTest("Names, keys, values and code are not translated", AFTER_ELECTION, async ({ page }) => {
+pageTest("Names, keys, values and code are not translated", { fragment: "#s=default&t=3000000" }, async ({ page }) => {
   await send(page, "Set", { key: "pet", value: "green" });
   await stepUntil(page, "it is applied", () => !!document.querySelector('[data-kv$=":pet"]'));
   // What a screen reader says is one plain text, in which nothing can be marked.

@@ -106,7 +106,7 @@ async function smallWords(locator) {
       const isSeen = element.checkVisibility({ visibilityProperty: true }) && !element.closest(".for-screen-readers");
       if (!isSeen || texts.currentNode.data.trim() === "") continue;
       const size = parseFloat(getComputedStyle(element).fontSize) * (element.getScreenCTM?.().d ?? 1);
-      // The words of a shrunk entry, or of one in a fold, are only for scripts.
+      // The words of an entry in a fold are only for scripts.
       if (size > 0 && size < 14.99) small.add(`${element.localName}.${element.getAttribute("class") ?? ""}: ${size.toFixed(1)} px`);
     }
     if (root.scrollWidth > root.clientWidth + 1) small.add("it is too narrow");
