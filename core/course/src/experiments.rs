@@ -2,6 +2,17 @@
 //!
 //! Only the events of a run count, and no button does. So the ticks belong to a moment of the run: going back in time
 //! takes them back, and a link brings them along.
+//!
+//! # Adding an experiment
+//! Choose a result that the earlier experiments do not produce, or yours is ticked off before the visitor tries it.
+//!
+//! 1. Add it to [`Experiment`] and to the end of `ALL`. Detect its result in `Results::observe` or `observe_server`, and
+//!    make `may_change` accept the events that you need.
+//! 2. In the presenter's `panels/experiment/steps.rs`, make `next_step` tell the visitor what to do next, whatever state
+//!    the cluster is in. Add a short sentence about the result to `success`.
+//! 3. In the presenter's `session/tests/experiments.rs`, check the result in `Visitor::update`, and add the experiment's
+//!    buttons to the table of expected buttons.
+//! 4. Run `cargo test -p mini-raft-presenter experiments` and `make translations`.
 
 use std::collections::BTreeSet;
 

@@ -3,6 +3,10 @@
 //! A wrong decision rarely leads to a wrong value, so this test also asks for the evidence behind each decision. It
 //! drives the nodes through their public interface, without the simulator.
 //!
+//! The simulator rarely delays a message across two elections. Here, any message that was ever sent may arrive. A run
+//! also restarts servers, changes the members, and loses a disk, which may come back. After the faults, the cluster must
+//! commit, unless some configuration has no running majority.
+//!
 //! `ANY_NETWORK_SEEDS=A..B` chooses other runs.
 
 mod cluster;

@@ -24,6 +24,30 @@
 //! | `feed_reader` | a client that reads the feed of a node |
 //! | [`event_log`] | the hash of all events |
 //!
+//! # What a run checks
+//! In most runs, three or five nodes serve clients through 8 to 20 seconds of faults. Their queues and quotas are small,
+//! so that even a short run fills them.
+//!
+//! - All nodes apply the same entries, and no acknowledged write is lost.
+//! - Answers, watches and backups agree with a simple model of the store.
+//! - The cluster serves again within a minute after the faults end. No node exits or refuses a request without a cause.
+//! - Whenever `mini-raft status` says healthy, the cluster survives the loss of a node.
+//! - If two clusters have a member at the same address, at most one of them serves.
+//! - The cluster survives the operator's jobs and mistakes, such as new settings, wrong addresses and copied directories.
+//!
+//! In about one run of 25, all disks are slow, or all links narrow, until the end. Writes must go on meanwhile.
+//!
+//! # What is simulated
+//! `docs/testing.md` says what is not.
+//!
+//! - Time: each process's clock can drift or jump ahead.
+//! - The network: connections are delayed, cut in one or both directions, reset or half closed. Links carry only 30 to
+//!   500 kB/s.
+//! - The disk: unsynced data is lost, kept, or kept only in part. A disk fails, fills up, slows down, is emptied, or is
+//!   replaced by an old copy. A node starts without its disk, and later with it.
+//! - The processor: work for another thread waits up to 300 ms, and a node can apply entries too slowly.
+//! - The process: it is paused, is killed or loses power, at any disk operation. It may restart with other flags.
+//!
 //! # Design
 //! The nodes run on tokio, whose clock can stand still. What else they ask of the system is in
 //! [`mini_raft_node::platform`]. Between it and the core runs the real nodes' code, with hyper's connections and

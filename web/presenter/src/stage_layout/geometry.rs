@@ -1,5 +1,7 @@
 //! The positions and sizes on the stage, in CSS pixels. The seats of the ring and the size of a node depend only on the
 //! size of the stage and the number of nodes.
+//!
+//! Each mark, such as a badge or a crown, has a fixed place here, so that marks do not overlap.
 
 mod borders;
 mod corners;

@@ -2,6 +2,10 @@
 //!
 //! Everywhere else, a server is its id, and [`Names::node`] alone makes a name of it. A sentence spells an id as
 //! `node-0`, as lessons and the checks do, until [`Names::in_text`] puts the name there.
+//!
+//! The analysis and the sentences use a `NodeId`; `Msg`s, selections and view models use a plain `u32`. A component puts
+//! the names into a sentence through `sentence` or `named` of `web/src/ui`. In a tag, call [`Names::node`] yourself,
+//! because the presenter needs the final words to compute the badge's width.
 
 use std::sync::Arc;
 

@@ -1,4 +1,16 @@
 //! What the stage says of a server: its value, its badge, and its part of the note.
+//!
+//! # Adding a mark
+//! 1. Find the value that you want to show in `analysis/`, or add it there.
+//! 2. Add it in one of these functions. Screen readers and exported images then get it too.
+//!    - `status_tag` returns only the most important state of a server. Use it for a tag that may give way to another.
+//!    - `tags` collects all tags of a server. Use it for a tag that must appear beside the others, or that names a
+//!      server. While the badge counts votes or copies, the tags move to the server's row in the logs.
+//!    - `role_sentences` returns the sentences for the note.
+//! 3. Show it only if `moment.explains(Part::…)`. Otherwise it would appear in lessons that have not introduced it, or
+//!    give away the answer to a question.
+//! 4. Test it with `assert_says` in `tests.rs`. `tests/e2e/overlaps.test.mjs` fails if the mark touches anything else.
+//! 5. Run `make translations`.
 
 use mini_raft_core::raft::{EntryId, Node, NodeId, RoleName, Switchable};
 use mini_raft_core::sim::{Machine, World};

@@ -2,6 +2,9 @@
 //!
 //! All that follows from the view, the kind of run, the projector and the embedding. Panels, menus, keys and the
 //! attributes for the style sheets ask the [`Screen`], and do not combine those four themselves.
+//!
+//! Within a part of the page, the code often checks the kind of run directly, with `is_by_hand`, `is_recording` or
+//! `message_log`. Search for these if you add a kind of run.
 
 mod parts;
 #[cfg(test)]
