@@ -3,7 +3,8 @@
 //! [`OutputFile::open`] checks the path before the work begins. The content goes to a draft beside the file, which
 //! [`OutputFile::finish`] renames. Where nothing can be lost, as in a pipe or a new trace, it is written directly.
 //!
-//! After the rename, another hard link to the replaced file keeps the earlier content.
+//! After the rename, another hard link to the replaced file keeps the earlier content. In a write-protected
+//! folder, where no rename is possible, the file is overwritten in place.
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Write};

@@ -5,6 +5,12 @@
 //!
 //! With the first move that is about a single message, the world begins to [wait](WAIT). Runs from before that was
 //! possible so keep their steps, and can go on message by message too.
+//!
+//! In a file, a move consists of all steps with the same time, after that key moment. The start of an election is
+//! `timeout` and then `timers`. A move that ends with `timeout` stands for a leader's heartbeat.
+//!
+//! A lecture that begins on the page has a `max_inflight` of 0, so a leader waits for the follower's answer before it
+//! advances `next_index`. The finished figures have 1: there, it advances as soon as it sends an entry.
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
