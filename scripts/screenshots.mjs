@@ -303,7 +303,7 @@ function showLesson(page) {
 }
 
 /**
- * Builds Figure 8 (c) by hand, with the clicks that docs/course.md lists. After one more, the leader knows of all three
+ * Builds Figure 8 (c) by hand, with the clicks that docs/teaching.md lists. After one more, the leader knows of all three
  * copies, so the caption gives the real reason why it does not commit.
  */
 async function showFigure8(page) {

@@ -1,5 +1,5 @@
 # Builds the page, tests these files in Chromium, and deploys them to GitHub Pages. It waits for no other workflow.
-# docs/course.md says how to turn it on.
+# docs/hosting.md says how to turn it on.
 name: Pages
 
 on:

@@ -4,7 +4,7 @@
 //! [`OutputFile::finish`] renames. Where nothing can be lost, as in a pipe or a new trace, it is written directly.
 //!
 //! After the rename, another hard link to the replaced file keeps the earlier content. In a write-protected
-//! folder, where no rename is possible, the file is overwritten in place.
+//! folder, where no rename is possible, any file but a backup is overwritten in place.
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Write};

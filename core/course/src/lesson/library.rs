@@ -1,7 +1,7 @@
 //! The lessons and sheets of questions that come with the program: the files of `lessons/`.
 //!
 //! The name of a new file goes into one of the lists in this module, and a lesson's subject into `SUBJECTS`.
-//! `docs/formats.md` describes the fields.
+//! `docs/lessons.md` describes the fields.
 
 use super::{Lesson, Sheet};
 

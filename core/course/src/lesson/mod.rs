@@ -95,7 +95,7 @@ pub struct Prediction {
 
 /// How a question is answered, and how the right answer is found in a run.
 ///
-/// A new kind also needs its reader in `read.rs` and a row in `docs/formats.md`.
+/// A new kind also needs its reader in `read.rs` and a row in `docs/lessons.md`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Question {
     /// The student chooses. Exactly one choice is right.

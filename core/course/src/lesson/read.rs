@@ -3,7 +3,7 @@
 //! A reader that finds a mistake records it, and returns `None`. So a function reads all its fields before it applies
 //! `?` to any of them, and the author learns of many mistakes at once. A wrong starting point still ends the reading.
 //!
-//! `docs/formats.md` describes the fields of a lesson. Only the built-in course has sheets (`lessons/*_questions.json`).
+//! `docs/lessons.md` describes the fields of a lesson. Only the built-in course has sheets (`lessons/*_questions.json`).
 //! A sheet has `version`, `title`, `after` (the preceding lesson's number) and up to 20 `questions`. Each question has a
 //! unique `name`, a `title`, `scenario`, `at_ms`, `until_ms` and optional `steps`. It also has `ask`, `answer` and
 //! `because`, as a lesson's question does. Both a sheet and a question may have `hides`.

@@ -192,9 +192,8 @@ fn the_right_answer_about_lost_entries_is_never_a_guess() {
 
 #[test]
 fn the_example_in_the_manual_is_a_valid_lesson() {
-    let manual = include_str!("../../../../docs/formats.md");
-    let (_, section) = manual.split_once("## Lessons").expect("the manual describes lessons");
-    let (_, rest) = section.split_once("```json").expect("the section has an example");
+    let manual = include_str!("../../../../docs/lessons.md");
+    let (_, rest) = manual.split_once("```json").expect("the page has an example");
     let (example, _) = rest.split_once("```").expect("the example ends");
     let lesson = Lesson::from_json(example).expect("the example can be read");
     lesson.verify().expect("the example can be played");

@@ -1,5 +1,5 @@
-//! Known questions that begin with logs get their published answers. `docs/course.md` lists their sources. The logs of the
-//! paper and of the study are the published ones. Those for MIT's exams are our own, with the same point.
+//! Known questions that begin with logs get their published answers. `docs/teaching.md` lists their sources. The logs of
+//! the paper and of the study are the published ones. Those for MIT's exams are our own, with the same point.
 
 use mini_raft_protocol::Index;
 use mini_raft_sim::cluster::InitialError;
