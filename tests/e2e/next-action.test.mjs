@@ -114,6 +114,12 @@ pageTest("From a lesson, Laboratory returns to its copy, and Play leads to its o
   await page.getByRole("heading", { name: "Raft keeps five servers in agreement." }).waitFor();
 });
 
+pageTest("Show the moves keeps the run by hand", { ...LAPTOP, fragment: "#s=paper_figure8_d&view=laboratory" }, async ({ page }) => {
+  await button(page, "Show the moves").click();
+  await viewIs(page, "play");
+  assert.ok((await page.locator(".moves li").count()) > 1);
+});
+
 pageTest("After a wrong link, the next one survives a reload without a warning", { ...LAPTOP, fragment: "#lesson=99" }, async ({ page, openPage }) => {
   await page.getByText("The link cannot be opened").first().waitFor();
   await openPage("#view=learn");

@@ -52,7 +52,7 @@ impl Cards {
             cards.can_wait = (experiment.step.button.is_none() || experiment.step.is_quiet)
                 && experiment.success.is_none();
             cards.lines.extend(experiment.success.map(str::to_owned));
-            cards.lines.push(experiment.step.sentence.to_owned());
+            cards.lines.push(experiment.step.sentence);
             // The button comes and goes, so it does not have the focus.
             cards.lines.extend(experiment.step.button.map(|(name, _)| tr!("Button: {name}.")));
         }
