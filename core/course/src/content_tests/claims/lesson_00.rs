@@ -4,13 +4,17 @@ use super::*;
 
 const LESSON: usize = 0;
 
+const COPIES_IN_FLIGHT: Screen = (3, 5);
+const ANSWER: Screen = (5, 2);
+const CONSENSUS: Screen = (6, 2);
+
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choice(0),
         in_flight: &[
-            ((3, 5), &[AppendEntries]),
+            (COPIES_IN_FLIGHT, &[AppendEntries]),
             // Here, heartbeats and their answers overlap, so some are always in flight.
-            ((6, 2), &[AppendEntries]),
+            (CONSENSUS, &[AppendEntries]),
         ],
         last_hint: json!([on("crash", 1), send("Paris")]),
     }
@@ -18,7 +22,7 @@ pub(super) fn claims() -> Claims {
 
 #[test]
 fn the_screens_describe_the_run() {
-    let world = world_at(LESSON, (3, 5));
+    let world = world_at(LESSON, COPIES_IN_FLIGHT);
     assert_eq!(
         [0, 1, 2].map(|id| indexes(&world, id)),
         [(1, 2), (1, 1), (1, 1)],
@@ -40,7 +44,7 @@ fn the_city_may_be_typed_in_small_letters() {
 
 #[test]
 fn rome_is_final_while_node_2_is_down() {
-    let world = world_at(LESSON, (5, 2));
+    let world = world_at(LESSON, ANSWER);
     assert_eq!([0, 1].map(|id| city(&world, id) == Some("Rome".to_owned())), [true; 2]);
     assert!(world.machines()[2].node().is_none());
 }

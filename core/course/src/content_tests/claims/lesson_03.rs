@@ -4,6 +4,8 @@ use super::*;
 
 const LESSON: usize = 3;
 
+const TWO_LEADERS: Screen = (4, 1);
+
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choice(1),
@@ -14,7 +16,7 @@ pub(super) fn claims() -> Claims {
 
 #[test]
 fn the_screens_describe_the_run() {
-    let world = world_at(LESSON, (4, 1));
+    let world = world_at(LESSON, TWO_LEADERS);
     assert_eq!((term(&world, 0), world.leading().map(|leader| leader.current_term().0)), (1, Some(2)));
 }
 

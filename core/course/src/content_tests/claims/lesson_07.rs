@@ -4,10 +4,14 @@ use super::*;
 
 const LESSON: usize = 7;
 
+const OSLO_ON_A_MAJORITY: Screen = (1, 2);
+const LINKS_HEALED: Screen = (4, 2);
+const LEADER_WITHOUT_OSLO: Screen = (4, 3);
+
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choice(0),
-        in_flight: &[((4, 3), &[AppendEntries])],
+        in_flight: &[(LEADER_WITHOUT_OSLO, &[AppendEntries])],
         last_hint: json!([
             on("crash", 0), on("restart", 4), {"do": "heal"}, on("timeout", 4), {"leader": "node-4"}, on("restart", 0)
         ]),
@@ -16,8 +20,8 @@ pub(super) fn claims() -> Claims {
 
 #[test]
 fn the_screens_describe_the_run() {
-    assert!(node(&world_at(LESSON, (1, 2)), 0).commit_index() < Index(2));
-    let world = world_at(LESSON, (4, 2));
+    assert!(node(&world_at(LESSON, OSLO_ON_A_MAJORITY), 0).commit_index() < Index(2));
+    let world = world_at(LESSON, LINKS_HEALED);
     assert_eq!([1, 2, 3].map(|id| last(&world, 4) > last(&world, id)), [false, true, true]);
 }
 

@@ -4,6 +4,9 @@ use super::*;
 
 const LESSON: usize = 8;
 
+const OLD_LEADER_BEHIND: Screen = (4, 1);
+const ANSWER: Screen = (4, 2);
+
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choice(0),
@@ -14,7 +17,7 @@ pub(super) fn claims() -> Claims {
 
 #[test]
 fn the_screens_describe_the_run() {
-    let world = world_at(LESSON, (4, 1));
+    let world = world_at(LESSON, OLD_LEADER_BEHIND);
     assert_eq!([0, 1, 2].map(|id| term(&world, id)), [1, 2, 1]);
     assert_eq!([0, 1].map(|id| indexes(&world, id)), [(1, 2), (3, 3)], "node-1 commits first");
 }
@@ -33,7 +36,7 @@ fn the_task_is_also_solved_if_the_new_leader_lacks_just_one_answer() {
 
 #[test]
 fn node_0_and_node_2_have_not_heard_of_term_2_when_node_0_commits() {
-    let world = world_at(LESSON, (4, 2));
+    let world = world_at(LESSON, ANSWER);
     assert_eq!([0, 2].map(|id| term(&world, id)), [1, 1]);
     assert_eq!(indexes(&world, 0), (2, 2));
 }

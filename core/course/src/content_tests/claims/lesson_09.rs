@@ -4,6 +4,8 @@ use super::*;
 
 const LESSON: usize = 9;
 
+const LOG_SENT_AGAIN: Screen = (2, 1);
+
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choice(1),
@@ -22,7 +24,7 @@ pub(super) fn claims() -> Claims {
 
 #[test]
 fn the_screens_describe_the_run() {
-    let world = world_at(LESSON, (2, 1));
+    let world = world_at(LESSON, LOG_SENT_AGAIN);
     assert_eq!(world.machine(NodeId(4)).map(Machine::wipes), Some(1));
     assert_eq!(last(&world, 4), last(&world, 0), "node-4 has the whole log again");
 }

@@ -4,6 +4,9 @@ use super::*;
 
 const LESSON: usize = 11;
 
+const SLOW_CLOCK: Screen = (2, 2);
+const OLD_LEADER_HAS_OSLO: Screen = (4, 1);
+
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choice(0),
@@ -17,10 +20,10 @@ pub(super) fn claims() -> Claims {
 
 #[test]
 fn the_screens_describe_the_run() {
-    let world = world_at(LESSON, (2, 2));
+    let world = world_at(LESSON, SLOW_CLOCK);
     let lease = node(&world, 0).lease().expect("it still leads");
     assert!(world.machines()[0].to_local(world.now()) < lease.end && lease.end < world.now());
-    assert_eq!(city(&world_at(LESSON, (4, 1)), 0).as_deref(), Some("Oslo"));
+    assert_eq!(city(&world_at(LESSON, OLD_LEADER_HAS_OSLO), 0).as_deref(), Some("Oslo"));
 }
 
 #[test]

@@ -7,18 +7,30 @@ use crate::what_if::risk::{Risk, risk};
 
 const LESSON: usize = 13;
 
+const BEFORE_THE_CHANGE: Screen = (1, 1);
+const QUESTION: Screen = (2, 1);
+const JOINT_CONFIGURATION: Screen = (3, 1);
+const ANSWERS_COUNTED: Screen = (3, 2);
+const NEXT_LEADER: Screen = (4, 2);
+const SPLIT_WHILE_GROWING: Screen = (4, 3);
+const ONE_SIDE_COMMITS: Screen = (4, 4);
+
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choice(1),
-        in_flight: &[((2, 1), &[AppendEntries]), ((3, 1), &[AppendEntries]), ((3, 2), &[AppendEntriesReply])],
+        in_flight: &[
+            (QUESTION, &[AppendEntries]),
+            (JOINT_CONFIGURATION, &[AppendEntries]),
+            (ANSWERS_COUNTED, &[AppendEntriesReply]),
+        ],
         last_hint: json!([members("remove", 0), 60, on("crash", 0), on("crash", 1), send("Rome")]),
     }
 }
 
 #[test]
 fn the_screens_describe_the_run() {
-    assert_eq!(world_at(LESSON, (1, 1)).leader(), Some(NodeId(3)));
-    assert_ne!(world_at(LESSON, (4, 2)).leader(), Some(NodeId(3)));
+    assert_eq!(world_at(LESSON, BEFORE_THE_CHANGE).leader(), Some(NodeId(3)));
+    assert_ne!(world_at(LESSON, NEXT_LEADER).leader(), Some(NodeId(3)));
 }
 
 /// The task is about the four servers with which it begins.
@@ -47,16 +59,16 @@ fn the_city_may_be_typed_in_small_letters() {
 
 #[test]
 fn the_removal_can_still_be_lost_when_the_question_is_asked() {
-    let world = world_at(LESSON, (2, 1));
+    let world = world_at(LESSON, QUESTION);
     assert!(matches!(risk(&world, NodeId(3), last(&world, 3)), Risk::Rival(_)));
 }
 
 #[test]
 fn of_two_majorities_that_share_nobody_only_the_old_one_commits() {
-    let world = world_at(LESSON, (4, 3));
+    let world = world_at(LESSON, SPLIT_WHILE_GROWING);
     let is_joint = |id| node(&world, id).configuration().is_joint();
     assert_eq!([0, 1, 2, 3, 4].map(is_joint), [true, false, false, true, true]);
-    let world = world_at(LESSON, (4, 4));
+    let world = world_at(LESSON, ONE_SIDE_COMMITS);
     assert_eq!([0, 2].map(|id| node(&world, id).role()), [RoleName::Leader; 2]);
     assert_eq!([0, 2].map(|id| indexes(&world, id)), [(2, 3), (3, 3)]);
 }

@@ -4,15 +4,21 @@ use super::*;
 
 const LESSON: usize = 14;
 
+const LOGS_COMPACTED: Screen = (2, 1);
+const SNAPSHOT_SENT: Screen = (3, 1);
+const SNAPSHOT_INSTALLED: Screen = (3, 2);
+const COPY_IS_LATE: Screen = (3, 3);
+const QUESTION: Screen = (4, 1);
+
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choice(1),
         in_flight: &[
-            ((3, 1), &[InstallSnapshot]),
-            ((3, 3), &[InstallSnapshot]),
-            ((4, 1), &[InstallSnapshot]),
+            (SNAPSHOT_SENT, &[InstallSnapshot]),
+            (COPY_IS_LATE, &[InstallSnapshot]),
+            (QUESTION, &[InstallSnapshot]),
             // Here, heartbeats and their answers overlap, so some are always in flight.
-            ((3, 2), &[InstallSnapshot, AppendEntries]),
+            (SNAPSHOT_INSTALLED, &[InstallSnapshot, AppendEntries]),
         ],
         last_hint: json!([
             send("Lima"),
@@ -30,7 +36,7 @@ fn on_snapshot(action: &str) -> Value {
 
 #[test]
 fn the_screens_describe_the_run() {
-    let world = world_at(LESSON, (2, 1));
+    let world = world_at(LESSON, LOGS_COMPACTED);
     assert!((0..4).all(|id| node(&world, id).log().snapshot_id().index == Index(4)));
-    assert_eq!(indexes(&world_at(LESSON, (3, 3)), 4), (5, 5));
+    assert_eq!(indexes(&world_at(LESSON, COPY_IS_LATE), 4), (5, 5));
 }

@@ -4,6 +4,8 @@ use super::*;
 
 const LESSON: usize = 15;
 
+const QUESTION: Screen = (3, 1);
+
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choice(1),
@@ -16,6 +18,6 @@ pub(super) fn claims() -> Claims {
 
 #[test]
 fn the_screens_describe_the_run() {
-    let world = world_at(LESSON, (3, 1));
+    let world = world_at(LESSON, QUESTION);
     assert_eq!([0, 1, 2, 3, 4].map(|id| indexes(&world, id)), [(2, 2), (1, 2), (1, 2), (1, 2), (1, 1)]);
 }

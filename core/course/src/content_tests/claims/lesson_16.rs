@@ -9,6 +9,14 @@ use crate::lesson::{Lesson, Question, StartingPoint, builtin};
 
 const LESSON: usize = 16;
 
+const TWO_SERVERS: Screen = (1, 2);
+const FOUR_SERVERS: Screen = (1, 4);
+const SMALL_SITE_FAILED: Screen = (2, 2);
+const LARGE_SITE_FAILED: Screen = (2, 3);
+const THREE_SITES: Screen = (4, 1);
+const ONE_OF_THREE_FAILED: Screen = (4, 2);
+const DISTANT_SITES: Screen = (5, 1);
+
 pub(super) fn claims() -> Claims {
     Claims {
         answer: RightAnswer::Choices(vec![2, 3]),
@@ -19,14 +27,14 @@ pub(super) fn claims() -> Claims {
 
 #[test]
 fn the_screens_describe_the_run() {
-    assert_eq!(indexes(&world_at(LESSON, (1, 2)), 0), (2, 3));
-    let world = world_at(LESSON, (1, 4));
+    assert_eq!(indexes(&world_at(LESSON, TWO_SERVERS), 0), (2, 3));
+    let world = world_at(LESSON, FOUR_SERVERS);
     assert_eq!([0, 1].map(|id| indexes(&world, id)), [(2, 3); 2]);
-    assert_eq!(city(&world_at(LESSON, (2, 2)), 0).as_deref(), Some("Rome"));
-    assert_eq!(world_at(LESSON, (2, 3)).leader(), None);
-    assert_eq!(world_at(LESSON, (4, 1)).leader(), Some(NodeId(1)));
-    assert_eq!(world_at(LESSON, (4, 2)).leader(), Some(NodeId(3)));
-    assert_eq!(world_at(LESSON, (5, 1)).leader(), Some(NodeId(1)));
+    assert_eq!(city(&world_at(LESSON, SMALL_SITE_FAILED), 0).as_deref(), Some("Rome"));
+    assert_eq!(world_at(LESSON, LARGE_SITE_FAILED).leader(), None);
+    assert_eq!(world_at(LESSON, THREE_SITES).leader(), Some(NodeId(1)));
+    assert_eq!(world_at(LESSON, ONE_OF_THREE_FAILED).leader(), Some(NodeId(3)));
+    assert_eq!(world_at(LESSON, DISTANT_SITES).leader(), Some(NodeId(1)));
 }
 
 /// Whether a cluster of so many servers commits a write after these have crashed.
