@@ -1,9 +1,11 @@
-//! Checks that links in the manual lead to existing files and headings. Also checks that the pages named in sources
-//! exist, and the make targets named in pages.
+//! Checks that links in the manual, and the common questions' links to it, lead to existing files and headings. Also
+//! checks that the pages named in sources exist, and the make targets named in pages.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use mini_raft_tests::files::{SourceFile, files_below, read, root};
+use serde_json::Value;
 
 fn pages() -> Vec<SourceFile> {
     let pages: Vec<SourceFile> = files_below("", &["README.md", "CONTRIBUTING.md"])
@@ -24,6 +26,16 @@ fn anchor(heading: &str) -> String {
     kept.chars().filter(|sign| sign.is_alphanumeric() || "-_".contains(*sign)).collect()
 }
 
+/// Whether the file exists, and has this anchor. An empty one stands for the whole file.
+fn exists(target: &Path, heading: &str) -> bool {
+    if heading.is_empty() {
+        return target.exists();
+    }
+    let Ok(text) = std::fs::read_to_string(target) else { return false };
+    text.contains(&format!("<a id=\"{heading}\">"))
+        || text.lines().any(|line| line.starts_with('#') && anchor(line.trim_start_matches('#')) == heading)
+}
+
 #[test]
 fn links_lead_to_files_and_headings_that_exist() {
     let mut wrong = Vec::new();
@@ -35,20 +47,26 @@ fn links_lead_to_files_and_headings_that_exist() {
             }
             let (path, heading) = link.split_once('#').unwrap_or((link, ""));
             let target = if path.is_empty() { root().join(&page.path) } else { folder.join(path) };
-            let leads = target.exists()
-                && (heading.is_empty()
-                    || std::fs::read_to_string(&target).is_ok_and(|text| {
-                        text.contains(&format!("<a id=\"{heading}\">"))
-                            || text.lines().any(|line| {
-                                line.starts_with('#') && anchor(line.trim_start_matches('#')) == heading
-                            })
-                    }));
-            if !leads {
+            if !exists(&target, heading) {
                 wrong.push(format!("{}: {link} leads nowhere", page.path));
             }
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn the_common_questions_cite_headings_that_exist() {
+    let file = read("core/course/src/faq/citations.json");
+    let citations: BTreeMap<String, Vec<Value>> = serde_json::from_str(&file).expect("lists of citations");
+    let mut checked = 0;
+    for citation in citations.values().flatten() {
+        let Some(link) = citation["path"].as_str() else { continue };
+        let (path, heading) = link.split_once('#').unwrap_or((link, ""));
+        assert!(exists(&root().join(path), heading), "citations.json: {link} leads nowhere");
+        checked += 1;
+    }
+    assert!(checked > 0, "no answer cites the manual: does this test still look at the right place?");
 }
 
 #[test]
