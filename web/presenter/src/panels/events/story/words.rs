@@ -223,7 +223,7 @@ fn split(groups: &[Vec<Target>]) -> Words {
         [all] => return plain(format!("Only the links among {} work.", listed(all))),
         _ => {
             let sides: Vec<String> = groups.iter().map(|group| listed(group)).collect();
-            return noted("The network splits.", sides.join(" | "));
+            return noted("The network splits.", format!("Its sides: {}.", sides.join("; ")));
         }
     };
     let verb = if smaller.len() == 1 { "is" } else { "are" };
