@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::check_quorum::Majority;
 use super::configuration::{Configuration, MembershipChange};
 use super::entry::{Entry, Payload};
-use super::fact::{Fact, RoleReason, TransferFailure};
+use super::fact::{Fact, RoleReason};
 use super::ids::{EntryId, Incarnation, Index, NodeId};
 use super::io::{Answer, Output, ProposalId, Refusal};
 use super::node::Node;
@@ -110,13 +110,6 @@ impl<R: Rules> Node<R> {
                 progress.insert(Progress::new(last, now, round));
             }
         }
-        // A server that is losing its vote cannot take over.
-        if let Some(transfer) = leader.transfer
-            && !configuration.voters().contains(&transfer.to)
-        {
-            leader.transfer = None;
-            self.note(out, || Fact::TransferAborted { to: transfer.to, why: TransferFailure::BadTarget });
-        }
     }
 
     /// Begins a requested change of the cluster's members, or refuses it.
@@ -137,6 +130,9 @@ impl<R: Rules> Node<R> {
         let Role::Leader(leader) = &self.role else {
             return Err(Refusal::NotLeader { leader: self.leader() });
         };
+        if let Some(transfer) = leader.transfer {
+            return Err(Refusal::Transferring { to: transfer.to });
+        }
         let too_early = self.commit_index < leader.first_of_term;
         let refused = (self.is_changing() && self.rules.keeps(Rule::OneChangeAtATime))
             || (too_early && self.rules.keeps(Rule::ChangeAfterOwnTermCommit));
@@ -232,12 +228,16 @@ impl<R: Rules> Node<R> {
         }
         let caught_up = self.check_catch_up();
         let Role::Leader(leader) = &self.role else { return };
+        // thesis 3.10: a further entry would make the successor's log too old to win the election.
+        let may_append = leader.transfer.is_none();
         let configuration = self.configuration();
         if configuration.is_joint() {
             // §6: once the joint configuration is committed, no matter which leader began it, the new voters alone can
             // decide.
-            let target = configuration.left();
-            self.append_configuration(target, out);
+            if may_append {
+                let target = configuration.left();
+                self.append_configuration(target, out);
+            }
             return;
         }
         if let Some(change) = &leader.change {
@@ -245,9 +245,9 @@ impl<R: Rules> Node<R> {
                 self.change_is_done(out);
             } else if self.now >= change.give_up_at {
                 self.abort_change(Refusal::CatchUpTooSlow, out);
-            } else if let Some(next) = self.admitting_newcomers_of(&change.target) {
+            } else if may_append && let Some(next) = self.admitting_newcomers_of(&change.target) {
                 self.append_configuration(next, out);
-            } else if caught_up {
+            } else if may_append && caught_up {
                 match self.majority_of(&change.target) {
                     Majority::Answers => self.enter_next_configuration(out),
                     Majority::MayAnswer => {}

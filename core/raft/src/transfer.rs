@@ -9,8 +9,8 @@ use super::role::{Role, Transfer};
 use super::rules::Rules;
 
 impl<R: Rules> Node<R> {
-    /// Begins to hand leadership over to `to`. This leader refuses proposals until `to` leads, or until an election
-    /// timeout has passed.
+    /// Begins to hand leadership over to `to`. This leader appends nothing until `to` leads, or until an election
+    /// timeout has passed: it refuses proposals and changes of the members, and a change under way waits.
     pub(crate) fn transfer_leadership(&mut self, to: NodeId, out: &mut Output) {
         let forgets = self.progress_of(to).is_some_and(|progress| progress.forgetful.is_some());
         let may_lead = self.configuration().voters().contains(&to) && !forgets;

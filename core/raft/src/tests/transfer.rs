@@ -1,5 +1,5 @@
 use super::cluster::Cluster;
-use super::membership::{ask, change, settle};
+use super::membership::{ask, change, refusal, settle, voters};
 use crate::time::Micros;
 use crate::*;
 
@@ -47,24 +47,43 @@ fn transfer_to_a_pre_candidate() {
     assert_eq!(cluster.node(1).role(), RoleName::Candidate);
 }
 
-/// Thesis 3.10: only a voter can take over, so a leader ends the transfer if the target leaves the cluster.
+/// Thesis 3.10: a leader appends nothing during a transfer, because the successor would then lose its election.
 #[test]
-fn transfer_to_a_server_that_leaves_is_given_up() {
+fn transfer_refuses_a_change_of_the_members() {
     let mut cluster = Cluster::new(4);
     cluster.elect(0);
-    // The target is behind, so that the transfer waits for it.
-    cluster.isolate(3);
-    cluster.propose(0, "missed");
-    cluster.deliver_all();
-    cluster.step(0, Input::TransferLeadership(NodeId(3)));
-    assert_eq!(cluster.node(0).transferring_to(), Some(NodeId(3)));
+    cluster.step(0, Input::TransferLeadership(NodeId(1)));
     ask(&mut cluster, 0, change(&[], &[3], &[]));
-    assert_eq!(cluster.node(0).transferring_to(), None, "already in the joint configuration");
-    settle(&mut cluster, 0);
-    assert_eq!(cluster.node(0).role(), RoleName::Leader);
-    assert!(!cluster.node(0).configuration().voters().contains(&NodeId(3)));
-    let (to, why) = (NodeId(3), TransferFailure::BadTarget);
-    assert!(cluster.has_fact(0, |fact| *fact == Fact::TransferAborted { to, why }));
+    assert_eq!(refusal(&cluster, 0), Some(Refusal::Transferring { to: NodeId(1) }));
+    cluster.deliver_all();
+    assert_eq!(cluster.node(1).role(), RoleName::Leader);
+    assert_eq!(voters(&cluster, 1), [0, 1, 2, 3]);
+}
+
+/// Thesis 3.10: wherever a transfer interrupts a change, the change waits, and goes on if the transfer is given up.
+#[test]
+fn transfer_holds_up_a_change_that_began_before_it() {
+    // The first change has appended its learner when the transfer begins, and the second its joint configuration.
+    for (wanted, expected) in
+        [(change(&[4], &[], &[]), &[0, 1, 2, 3, 4][..]), (change(&[], &[2], &[]), &[0, 1, 3])]
+    {
+        let mut cluster = Cluster::new(4);
+        cluster.add_stranger(4);
+        cluster.elect(0);
+        ask(&mut cluster, 0, wanted);
+        let last = cluster.node(0).log().last();
+        // The target never answers, so that the transfer lasts.
+        cluster.isolate(3);
+        cluster.step(0, Input::TransferLeadership(NodeId(3)));
+        cluster.deliver_all();
+        cluster.heartbeat(0);
+        assert_eq!(cluster.node(0).transferring_to(), Some(NodeId(3)));
+        assert_eq!((cluster.node(0).log().last(), cluster.node(0).commit_index()), (last, last.index));
+        settle(&mut cluster, 0);
+        settle(&mut cluster, 0);
+        assert_eq!(voters(&cluster, 0), expected);
+        assert!(!cluster.node(0).configuration().is_joint());
+    }
 }
 
 /// Thesis 3.10: a candidate starts no new election when it is told to take over. Neither does a server that may not
