@@ -90,13 +90,7 @@ async fn answer(State(fake): State<Fake>, request: Request) -> Response {
         .map(|(name, value)| (name.to_string(), value.to_str().expect("text").to_owned()))
         .collect();
     let key = headers.iter().find(|(name, _)| name == "idempotency-key").map(|(_, key)| key.clone());
-    // While a client waits for an answer, and after a node could not answer, it asks for the node's status.
-    let is_in_trouble = match fake.last_act() {
-        Some(Act::Answer(status, ..)) => status == 307 || status >= 500,
-        last => last.is_some(),
-    };
-    let path = request.uri().path();
-    if path == "/version" || (path == "/v1/status" && is_in_trouble) {
+    if request.uri().path() == "/v1/status" {
         return fake.sign_of_life().await;
     }
     // Every request about keys has this option, so the tests leave it out.

@@ -264,11 +264,11 @@ impl ClusterClient {
 
     /// Checks that this node responds.
     async fn probe(&self, node: &NodeUrl, within: Duration) -> Result<(), NoResponse> {
-        // `/version` costs a busy node the least, but a relay would answer it in the node's place.
-        let path = if node.is_behind_proxy() { "/v1/status" } else { "/version" };
-        let reply = self.http.exchange(node, &ApiRequest::get(path.to_owned()), within).await?;
-        // A relay that cannot reach the node says so itself.
-        if node.is_behind_proxy() && reply.status.is_server_error() {
+        // Only the status needs all parts of the node. A relay, or a node that `/v1/chaos/pause` has paused, would
+        // answer `/version`.
+        let reply = self.http.exchange(node, &ApiRequest::get("/v1/status".to_owned()), within).await?;
+        // A relay that cannot reach the node says so itself, and so does a node that has not begun to work.
+        if reply.status.is_server_error() {
             return Err(NoResponse::NotSent(ReportedProblem::of(&reply).text()));
         }
         Ok(())

@@ -87,7 +87,8 @@ fn a_done_write_is_not_reported_as_failed_when_printing_fails() {
 fn a_snapshot_of_a_leader_that_is_not_there_can_be_asked_for_again() {
     let status =
         r#"{"id":"node-0","role":"follower","term":2,"commit_index":1,"last_applied":1,"last_index":1}"#;
-    let (node, _) = fake(vec![ok(status)]).block_on();
+    let (node, of_node) = fake(vec![ok("")]).block_on();
+    of_node.is(status);
     let output = run_at(&node, &["snapshot"], "");
     assert_eq!(code(&output), 3, "{}", stderr(&output));
     assert!(stderr(&output).contains("there is no leader now"), "{}", stderr(&output));

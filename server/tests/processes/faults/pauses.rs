@@ -67,6 +67,18 @@ fn a_forwarded_request_does_not_wait_for_a_leader_that_stopped_when_another_is_e
     }
 }
 
+/// Such a node still answers the requests that need only its HTTP server.
+#[test]
+fn a_transfer_avoids_a_node_that_the_page_has_paused() {
+    let test = TestCluster::start(3, &[STEADY, "--enable-chaos"]);
+    test.make_leader("node-1");
+    let pause = ApiRequest::post("/v1/chaos/pause".to_owned(), &serde_json::json!({ "ms": 10_000 }));
+    assert_eq!(test.ask("node-0", &pause).status, 204);
+    let urls = format!("{},{}", test.url("node-0"), test.url("node-1"));
+    let said = test.done(&["transfer", "node-2", "--timeout", "60s", "--url", &urls]);
+    assert!(said.contains("node-2 leads"), "{said}");
+}
+
 #[test]
 fn without_a_follower_that_stopped_the_cluster_goes_on_and_it_catches_up() {
     let test = TestCluster::start(5, &[STEADY]);
