@@ -2,6 +2,7 @@
 
 mod checks;
 mod health;
+mod lost_majority;
 mod strangers;
 
 use std::collections::BTreeMap;
@@ -18,6 +19,7 @@ use super::status::{NodeStatus, ReportedLoading, ReportedPeer};
 use super::url::NodeUrl;
 
 pub use health::ClusterHealth;
+pub use lost_majority::LostMajority;
 use strangers::{are_of_different_clusters, representative};
 
 /// The answers of all nodes. They were asked at the same time, but answered at different moments. So a difference
@@ -55,12 +57,6 @@ pub struct NodeAnswer {
     /// The status of the node, or why there is none.
     pub status: Result<NodeStatus, String>,
 }
-
-/// Explains [`ClusterView::has_lost_its_majority`] to users, with what they can do.
-pub const LOST_MAJORITY: &str = "so many nodes have lost their disks that the others are not a majority, and nobody \
-     can be elected any more. Do not empty any data directory. Stop all nodes, and let `mini-raft recover` make a \
-     new cluster from the directory of a survivor, as docs/operations.md says under \
-     \"If a majority of the disks is lost\"";
 
 /// The role of a node in the membership of its cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -203,20 +199,6 @@ impl ClusterView {
     /// Whether the cluster can serve requests.
     pub fn has_ready_leader(&self) -> bool {
         self.leader().is_some_and(|leader| leader.ready)
-    }
-
-    /// Whether the answers prove that no leader can be elected: a node with data names the voters, and half of them say
-    /// that they have lost their disks. Such nodes do not vote until a leader has admitted them again.
-    pub fn has_lost_its_majority(&self) -> bool {
-        let survivors = self.answers().filter(|status| !status.forgetful && status.last_index > 0);
-        let Some(NodeStatus { voters, .. }) = survivors.max_by_key(|status| status.last_index) else {
-            return false;
-        };
-        let lost = self
-            .answers()
-            .filter(|status| status.forgetful && !status.joining && voters.contains(&status.id))
-            .count();
-        self.answers().all(|status| status.leader.is_none()) && lost > 0 && lost * 2 >= voters.len()
     }
 
     /// Whether there is a leader that is ready, and every member answers and follows it.

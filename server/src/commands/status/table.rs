@@ -1,7 +1,7 @@
 //! The state of a cluster, for people: one line for each node, as wide as the terminal allows, then
 //! notes and useful commands.
 
-use mini_raft_node::client::view::{ClusterHealth, ClusterView, LOST_MAJORITY, Membership, NodeAnswer};
+use mini_raft_node::client::view::{ClusterHealth, ClusterView, LostMajority, Membership, NodeAnswer};
 
 use crate::output::text::{Style, harmless, pad, wrap};
 use crate::target::ClusterTarget;
@@ -33,10 +33,13 @@ pub(super) fn as_text(view: &ClusterView, target: &ClusterTarget, style: Style, 
     for note in notes(view, !has_reasons) {
         text.push_str(&wrap(&note, "", width));
     }
-    if view.has_lost_its_majority() {
-        let lost = wrap(LOST_MAJORITY, "", width);
-        text.push_str(&lost.lines().map(|line| style.bad(line) + "\n").collect::<String>());
-        return text;
+    if let Some(lost) = view.lost_majority() {
+        let advice = wrap(lost.advice(), "", width);
+        text.push_str(&advice.lines().map(|line| style.bad(line) + "\n").collect::<String>());
+        // Otherwise, it does not help to start a node.
+        if lost != LostMajority::Unproven {
+            return text;
+        }
     }
     for (command, purpose) in commands(view, target) {
         text.push_str(&style.dim(&format!("{command}  {purpose}\n")));
@@ -320,7 +323,10 @@ mod tests {
         };
         let (survivor, lost) = (|| leaderless(0, ""), |number| leaderless(number, r#","forgetful":true"#));
         let proven = text(vec![survivor(), lost(1), lost(2)], 500);
-        assert!(proven.contains(LOST_MAJORITY) && proven.matches("mini-raft ").count() == 1, "{proven}");
+        assert!(
+            proven.contains(LostMajority::DataLeft.advice()) && proven.matches("mini-raft ").count() == 1,
+            "{proven}"
+        );
         for nodes in [
             vec![silent(0), lost(1), lost(2)],
             vec![survivor(), lost(1)],
@@ -330,6 +336,32 @@ mod tests {
             let text = text(nodes, 500);
             assert!(!text.contains("recover"), "{text}");
         }
+    }
+
+    #[test]
+    fn every_cluster_that_can_elect_nobody_gets_a_way_out() {
+        let leaderless = |number, last_index, more| {
+            let mut answer = node(number, more);
+            let status = answer.status.as_mut().expect("a status");
+            (status.role, status.leader, status.last_index) = (ReportedRole::Follower, None, last_index);
+            answer
+        };
+        let lost = |number, last_index| leaderless(number, last_index, r#","forgetful":true"#);
+        let loading = leaderless(0, 0, r#","loading":{"doing":"reading","done":3,"total":4}"#);
+        let joint = leaderless(0, 10, r#","outgoing":["node-0","node-3"]"#);
+        for (nodes, expected) in [
+            (vec![leaderless(0, 0, ""), lost(1, 0), lost(2, 0)], LostMajority::NoData),
+            (vec![lost(0, 0), lost(1, 9), lost(2, 0)], LostMajority::DataLeft),
+            (vec![joint, leaderless(1, 9, ""), leaderless(2, 9, ""), lost(3, 0)], LostMajority::DataLeft),
+            (vec![silent(0), lost(1, 0), lost(2, 0)], LostMajority::Unproven),
+            (vec![loading, lost(1, 0), lost(2, 0)], LostMajority::Unproven),
+            (vec![lost(1, 0), lost(2, 0)], LostMajority::Unproven),
+        ] {
+            let text = text(nodes, 1000);
+            assert!(text.contains(expected.advice()), "{expected:?}: {text}");
+        }
+        let electing = text(vec![leaderless(0, 0, ""), leaderless(1, 0, ""), lost(2, 0)], 1000);
+        assert!(!electing.contains("nobody can be elected"), "{electing}");
     }
 
     #[test]

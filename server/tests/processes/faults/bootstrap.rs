@@ -3,9 +3,10 @@
 use std::fs::File;
 use std::process::Output;
 
+use mini_raft_node::client::view::LostMajority;
 use serde_json::Value;
 
-use crate::fixture::{BlockOn, TestCluster};
+use crate::fixture::{BlockOn, TestCluster, stdout, until};
 
 /// Starts a node with a new process log. Its `--peers` are the first `listed` nodes.
 fn start(test: &TestCluster, id: &str, listed: usize, flags: &[&str]) {
@@ -101,6 +102,35 @@ fn a_voter_that_starts_late_takes_the_voters_of_the_cluster_and_not_its_peers() 
     test.put("city", "Oslo");
     start(&test, "node-2", 5, &[]);
     assert_eq!(voters(&test, "node-2"), test.ids()[..3]);
+}
+
+/// Two new nodes get each other's `--id`, and then empty directories. The third remembers their first disks.
+#[test]
+fn status_tells_a_new_cluster_that_can_elect_nobody_how_to_begin_again() {
+    let test = TestCluster::unstarted(3);
+    start(&test, "node-0", 3, &["--new-cluster"]);
+    for (id, place) in [("node-1", "node-2"), ("node-2", "node-1")] {
+        start(&test, id, 3, &["--new-cluster", "--listen", test.url(place).authority()]);
+    }
+    test.until_logged("node-0", "--id");
+    until("two known disks", || {
+        test.state("node-0")["peer_disks"].as_object().is_some_and(|disks| disks.len() == 2)
+    });
+    test.kill_together(&["node-1", "node-2"]);
+    for id in ["node-1", "node-2"] {
+        test.wipe(id);
+        start(&test, id, 3, &["--new-cluster"]);
+    }
+    until("the advice", || {
+        let status = test.run(&["status", "--url", test.url("node-0").as_str()]);
+        let words: Vec<String> = stdout(&status).split_whitespace().map(str::to_owned).collect();
+        words.join(" ").contains(LostMajority::NoData.advice())
+    });
+
+    test.kill_together(&test.ids());
+    test.ids().iter().for_each(|id| test.wipe(id));
+    test.ids().iter().for_each(|id| start(&test, id, 3, &["--new-cluster"]));
+    test.put("city", "Oslo");
 }
 
 #[test]

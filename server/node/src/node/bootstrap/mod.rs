@@ -105,7 +105,7 @@ pub(super) async fn run(
             tracing::warn!(
                 "this node has lost its disk: it only learns until it is admitted again. First check --data, and that \
                  the disk is mounted. If the data is lost, run `mini-raft members --add {}`, which retires the former \
-                 disk for good",
+                 disk for good. That needs a leader: without one, `mini-raft status` says what to do",
                 settings.id
             );
             if !recorded.is_empty() {

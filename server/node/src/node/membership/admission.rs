@@ -117,7 +117,11 @@ impl Coordinator {
         let applicant = match self.membership.identify(&authority).await {
             Ok(found) if found.id == id => found,
             Ok(found) => {
-                return Err(ChangeError::Unreachable(format!("{url} leads to {}, not to {id}", found.id)));
+                let why = format!(
+                    "{url} leads to {}, not to {id}: check the --id of that node, and its address",
+                    found.id
+                );
+                return Err(ChangeError::Unreachable(why));
             }
             Err(CallError::OldVersion) => {
                 warn_of_former_disks(id);

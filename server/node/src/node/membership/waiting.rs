@@ -51,6 +51,11 @@ fn describe_wait(membership: &Membership, status: &ActorStatus) -> String {
         ActorStatus { leader: None, .. } if !status.members().contains(&id) => {
             "it is not a member, and waits for a leader to add it".to_owned()
         }
+        ActorStatus { leader: None, forgetful: true, .. } => format!(
+            "it has no vote until a leader admits it, and that leader must reach it at {}. If half of the voters have \
+             lost their disks, none can be elected, and `mini-raft status` says what to do",
+            membership.addresses().url_of(id).unwrap_or_default()
+        ),
         ActorStatus { leader: None, .. } => format!(
             "it waits for a leader, which needs a majority of the voters, and must reach this node at {}. If the \
              node was removed, it waits for `mini-raft members --add {id}`",
@@ -71,7 +76,10 @@ fn describe_wait(membership: &Membership, status: &ActorStatus) -> String {
 async fn error_of(membership: &Membership, id: NodeId, is_member: bool) -> Option<String> {
     let authority = membership.addresses().authority_of(id)?;
     match membership.identify(&authority).await {
-        Ok(found) if found.id != id => Some(format!("{authority} leads to {}, not to {id}", found.id)),
+        Ok(found) if found.id != id => Some(format!(
+            "{authority} leads to {}, not to {id}: check the --id of that node, and its address",
+            found.id
+        )),
         Ok(_) if is_member && !membership.addresses().has_moved() => {
             let own = membership.addresses().authority_of(membership.id)?;
             let list: AddressList =

@@ -81,7 +81,7 @@ fn advice(code: &str) -> Option<&'static str> {
         }
         "tls_required" => "start all nodes with --tls-cert-file, --tls-key-file and --tls-ca-file, or none",
         "other_version" | "malformed" => "run the same version of mini-raft on all nodes",
-        "other_node" => "a URL leads to the wrong node: correct --peers or --advertise-url",
+        "other_node" => "a URL leads to the wrong node: correct --id, --peers or --advertise-url",
         "stale_session" | "replayed" => {
             "another process uses the same id, or repeats old messages: run each node only once, and put no proxy that \
              repeats requests between the nodes"
