@@ -41,6 +41,8 @@ pub enum DiskMoment {
     /// Just before a directory is synced, after this many further syncs of directories. Names of files are not durable
     /// then, and the order of changes matters most. Such moments are too rare to hit them by counting operations.
     DirectorySync(usize),
+    /// This many operations after the node has removed its previous snapshot, which then ends a full disk.
+    AfterMakingRoom(usize),
 }
 
 /// A disk. All clones share it.
@@ -69,6 +71,10 @@ struct DiskState {
     failure: Option<(usize, Failure)>,
     /// How many syncs of directories are still done before the process dies.
     directory_syncs_left: Option<usize>,
+    /// How many operations are still done, once the previous snapshot is removed, before the process dies.
+    operations_after_making_room: Option<usize>,
+    /// The files that the disk cannot read, by their numbers in `nodes`.
+    unreadable: Vec<usize>,
     dead: bool,
     full: bool,
     /// Whether bytes need new space when they are overwritten.
@@ -138,9 +144,11 @@ impl MemoryDisk {
         let mut state = self.state();
         state.failure = None;
         state.directory_syncs_left = None;
+        state.operations_after_making_room = None;
         match moment {
             DiskMoment::Operations(count) => state.failure = Some((state.operations + count, Failure::Death)),
             DiskMoment::DirectorySync(count) => state.directory_syncs_left = Some(count),
+            DiskMoment::AfterMakingRoom(count) => state.operations_after_making_room = Some(count),
         }
     }
 
@@ -194,6 +202,7 @@ impl MemoryDisk {
         state.full = false;
         state.failure = None;
         state.directory_syncs_left = None;
+        state.operations_after_making_room = None;
         drop(state);
         disk
     }
@@ -275,6 +284,13 @@ impl MemoryDisk {
         pending.clear();
     }
 
+    /// Lets every read of this file fail, as with a bad sector.
+    pub fn make_unreadable(&self, path: &str) {
+        let mut state = self.state();
+        let id = state.find(path).expect("the file is there");
+        state.unreadable.push(id);
+    }
+
     /// Removes a file, or a directory with everything in it, without the knowledge of the storage that uses it.
     pub fn take_away(&self, path: &str) {
         let (dir, name) = split(path);
@@ -324,6 +340,15 @@ impl DiskState {
             return Err(ErrorKind::StorageFull.into());
         }
         Ok(failure)
+    }
+
+    fn note_removal(&mut self, path: &str) {
+        if path == "snapshot.previous.json"
+            && let Some(count) = self.operations_after_making_room.take()
+        {
+            self.full = false;
+            self.failure = Some((self.operations + count, Failure::Death));
+        }
     }
 
     fn count_directory_sync(&mut self) {

@@ -304,6 +304,7 @@ pub(super) fn name_of(machine: usize) -> impl fmt::Display {
 fn when(moment: DiskMoment) -> String {
     match moment {
         DiskMoment::Operations(count) => format!("after {count} disk operations"),
+        DiskMoment::AfterMakingRoom(count) => format!("{count} disk operations after making room"),
         DiskMoment::DirectorySync(count) => format!("before sync {} of a directory", count + 1),
     }
 }

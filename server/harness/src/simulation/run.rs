@@ -310,6 +310,37 @@ mod tests {
         }
     }
 
+    /// The operations write `state.json`, remove segments, and begin the second attempt at the snapshot.
+    #[test]
+    fn a_power_failure_at_each_step_of_making_room_loses_nothing() {
+        for operations in 0..short_or_full(7, 16) {
+            let full = SimulatedFault::FullDisk { node: 0, for_ms: 1500 };
+            let power = SimulatedFault::Power {
+                nodes: vec![0, 1, 2],
+                moment: DiskMoment::AfterMakingRoom(operations),
+                loss: Loss::Some(operations as u64),
+                breaks_disk: false,
+                for_ms: 20,
+            };
+            let strikes = [full, power].map(|fault| ScheduledFault { at_ms: 2000, fault });
+            let plan = SimulationPlan {
+                limits: Limits { segment_bytes: 1 << 10, ..Limits::DEFAULT },
+                snapshot_every: Some(8),
+                changes_flags: false,
+                pause_ms: (10, 150),
+                faulty_ms: 3000,
+                ..with_faults(strikes.into())
+            };
+            let event_log = EventLog::in_words();
+            assert_eq!(play(&plan, &event_log).problems, [""; 0], "after {operations} operations");
+            // If its moment does not come, the power fails when the faults end.
+            let lines = event_log.take_lines();
+            let failed_at = lines.iter().find_map(|line| line.strip_suffix(" ms: node-0 loses its power"));
+            let failed_at_ms: u64 = failed_at.expect("the power fails").parse().expect("a time");
+            assert!(failed_at_ms < plan.faulty_ms, "no room was made before {failed_at_ms} ms");
+        }
+    }
+
     /// In the first run, `status` probes a link while it reconnects. In the second, only the leader of a cluster calls
     /// the recovered node at a member's address. In the third, one member accepts the move of a stray node.
     #[test]

@@ -133,11 +133,14 @@ pub(super) fn of_this_user(environment: Environment<'_>) -> Result<Secret, BadVa
     };
     os::private_dir().recursive(true).create(&directory).map_err(|error| failed(&error))?;
     check_private(&directory, WRITABLE_BY_OTHERS, advice)?;
-    match create(&path) {
-        Ok(()) => {}
-        // Another node has created it: both use it.
-        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-        Err(error) => return Err(failed(&error)),
+    // Creating writes a temporary file first, so it fails on a full disk even if the secret exists.
+    if !path.try_exists().map_err(|error| failed(&error))? {
+        match create(&path) {
+            Ok(()) => {}
+            // Another node has just created it: both use it.
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+            Err(error) => return Err(failed(&error)),
+        }
     }
     check_private(&path, ACCESSIBLE_BY_OTHERS, advice)?;
     open(&path, advice).map(|read| read.secret)

@@ -4,7 +4,7 @@ use std::fs::{File, TryLockError};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
-use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory};
+use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory, WriteError};
 use super::read_directory::LOCK;
 use crate::platform::os;
 
@@ -32,8 +32,11 @@ impl Lock {
         }
         let id = format!("{}\n", std::process::id());
         let written = file.set_len(0).and_then(|()| file.write_all(id.as_bytes()));
-        written.map_err(FileError::at(&path, "writing"))?;
-        Ok(Lock { file })
+        match written.map_err(FileError::at(&path, "writing")).map_err(FileError::full_or_fatal) {
+            // A node must start on a full disk. The lock works without the id, which only names its holder.
+            Ok(()) | Err(WriteError::Full { .. }) => Ok(Lock { file }),
+            Err(error) => Err(FileError::from(error).into()),
+        }
     }
 }
 

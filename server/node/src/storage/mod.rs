@@ -33,6 +33,11 @@
 //! The log can be read without `state.json`. The file serves to detect a log that is not whole: the log must contain
 //! that record and agree with the file.
 //!
+//! # A full disk
+//! The previous snapshot and the log since then are only a fallback for a damaged `snapshot.json`. They take nearly half
+//! of the directory, and only a further snapshot replaces them, which needs room itself. So a node that finds no room
+//! gives them up ([`Storage::give_up_fallback`]). The next snapshot makes a new fallback.
+//!
 //! # How a torn record is told from damage
 //! A node refuses to start on any damage, with one exception: a power failure may have torn the last record while it
 //! was written. Nobody relied on that record yet, so the next start cuts it off. It counts as torn only if `state.json`
@@ -157,8 +162,10 @@ pub struct Storage {
     state: StateFile,
     position: Position,
     wal: Wal,
-    /// The snapshots in `snapshot.json` and `snapshot.previous.json`.
+    /// The snapshot in `snapshot.json`.
     snapshot: Option<SnapshotName>,
+    /// The snapshot back to which the log is kept: that in `snapshot.previous.json`, or the same as `snapshot` if the
+    /// fallback was given up. With `None`, the whole log is kept.
     previous: Option<SnapshotName>,
     promises: AcknowledgedByPeer,
     draft_lock: DraftLock,
@@ -304,6 +311,40 @@ impl Storage {
         })
     }
 
+    /// Makes room on a full disk: removes the previous snapshot, and the segments that the newest one covers. Returns
+    /// whether it may have freed anything. Does nothing unless the snapshot that the log names is whole on the disk.
+    ///
+    /// A crash after any step is harmless, because a start needs none of these files.
+    pub fn give_up_fallback(&mut self) -> Result<bool, WriteError> {
+        self.unless_failed(|storage| {
+            let has_fallback = storage.previous != storage.snapshot;
+            if has_fallback {
+                if !storage.is_newest_snapshot_whole() {
+                    return Ok(false);
+                }
+                // This file goes first, because the segments can go only after `state.json` has found room.
+                snapshot::remove_previous(&*storage.files)?;
+                storage.previous = storage.snapshot;
+            }
+            if !storage.wal.has_segments_up_to(storage.covered()) {
+                return Ok(has_fallback);
+            }
+            match storage.catch_up() {
+                Ok(()) => Ok(true),
+                // Another program has taken the room. A later call or `tidy` removes the segments.
+                Err(WriteError::Full { .. }) => Ok(has_fallback),
+                Err(failed) => Err(failed),
+            }
+        })
+    }
+
+    /// Reads `snapshot.json` again, and returns whether it holds the snapshot that the log names.
+    fn is_newest_snapshot_whole(&self) -> bool {
+        let Some(named) = self.position.snapshot else { return false };
+        self.snapshot == Some(named)
+            && read_directory::newest_snapshot(&*self.files, &self.state) == Some(named)
+    }
+
     /// Writes the number of the log's last record and the peers' acknowledgements to `state.json`. To be called when nothing
     /// was written for a while. If the log loses acknowledged records afterwards, the next start detects that.
     pub fn save_progress(&mut self) -> Result<(), WriteError> {
@@ -377,10 +418,10 @@ impl Storage {
         self.unless_failed(|storage| contradiction.write(&*storage.files))
     }
 
-    fn unless_failed(
+    fn unless_failed<T>(
         &mut self,
-        work: impl FnOnce(&mut Storage) -> Result<(), WriteError>,
-    ) -> Result<(), WriteError> {
+        work: impl FnOnce(&mut Storage) -> Result<T, WriteError>,
+    ) -> Result<T, WriteError> {
         let files = self.files.clone();
         let failed = self.failed.clone();
         unless_failed(&*files, &failed, || work(self))

@@ -1,5 +1,6 @@
 //! Reads a data directory and finds all problems with it, without changing anything.
 
+use std::io::{self, ErrorKind};
 use std::sync::Arc;
 
 use mini_raft_protocol::{EntryId, Persistent, Snapshot};
@@ -294,12 +295,35 @@ impl Reading {
 
 impl SnapshotFile {
     /// Reads and checks the file with this name; `None` if there is none.
+    ///
+    /// A file that the disk cannot read is damaged: that is how a bad sector shows, or a file system with checksums.
     fn read(
         files: &dyn Files,
         name: &'static str,
         use_of_data: DataUse,
         state: Option<&StateFile>,
-    ) -> std::io::Result<Option<SnapshotFile>> {
+    ) -> io::Result<Option<SnapshotFile>> {
+        match SnapshotFile::read_or_fail(files, name, use_of_data, state) {
+            Err(error) if !is_fault_of_process(&error) => {
+                let found = format!("\"{error}\"");
+                let path = path_of(files, name);
+                let problem =
+                    StorageProblem::new(ProblemKind::Damaged, path, "no error while reading", found);
+                // The size is only for a report.
+                let bytes = files.reader(name).ok().flatten().map_or(0, |(bytes, _)| bytes);
+                Ok(Some(SnapshotFile { name, bytes, data_bytes: 0, content: Err(problem) }))
+            }
+            read => read,
+        }
+    }
+
+    /// Like [`read`](Self::read), but returns every error of the system.
+    fn read_or_fail(
+        files: &dyn Files,
+        name: &'static str,
+        use_of_data: DataUse,
+        state: Option<&StateFile>,
+    ) -> io::Result<Option<SnapshotFile>> {
         let Some((bytes, mut reader)) = files.reader(name)? else { return Ok(None) };
         if let Some(split) = snapshot_data::read(&mut *reader, bytes, use_of_data)?
             && let Ok((found, outline)) = read_snapshot(files, name, &split.outline, state)
@@ -314,6 +338,17 @@ impl SnapshotFile {
         let data_bytes = content.as_ref().map_or(0, |(_, snapshot)| snapshot.data.len() as u64);
         Ok(Some(SnapshotFile { name, bytes: whole.len() as u64, data_bytes, content }))
     }
+}
+
+/// Whether an error says that this process lacks a right or memory, and so says nothing about the file's content.
+fn is_fault_of_process(error: &io::Error) -> bool {
+    matches!(error.kind(), ErrorKind::PermissionDenied | ErrorKind::OutOfMemory)
+}
+
+/// How the log would name the snapshot in `snapshot.json`; `None` unless a start could read that file, and use it.
+pub(super) fn newest_snapshot(files: &dyn Files, state: &StateFile) -> Option<SnapshotName> {
+    let file = SnapshotFile::read(files, SNAPSHOT, DataUse::Check, Some(state)).ok()??;
+    file.content.ok().map(|(name, _)| name)
 }
 
 /// Returns a problem if the directory is neither empty nor a data directory of this program.

@@ -3,6 +3,7 @@
 //! A snapshot counts as soon as a record of the log names it, with its checksum. So everything else in the same write,
 //! such as a truncation and a new term, becomes durable together with the snapshot or not at all.
 
+use std::io::ErrorKind;
 use std::sync::Arc;
 
 use data_encoding::BASE64;
@@ -11,7 +12,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
 use super::checksummed_json::{Corruption, parse, with_checksum};
-use super::error::WriteError;
+use super::error::{FileError, WriteError};
 use super::files::Files;
 use super::log_position::SnapshotName;
 use super::segment::FORMAT;
@@ -77,6 +78,17 @@ pub(super) fn decode(bytes: &[u8]) -> Result<Arc<Snapshot>, Corruption> {
         configuration: Arc::new(configuration.with_admitted(admitted)),
         data: data.into(),
     }))
+}
+
+/// Removes `snapshot.previous.json`, if it exists. The removal need not be durable: the file does no harm if a power
+/// failure brings it back.
+pub(super) fn remove_previous(files: &dyn Files) -> Result<(), WriteError> {
+    match files.remove(PREVIOUS) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+        removed => {
+            removed.map_err(|error| FileError::with(files, PREVIOUS, "removing")(error).full_or_fatal())
+        }
+    }
 }
 
 /// Renames a durable draft to `snapshot.json`. The snapshot that was there moves to `snapshot.previous.json`, because

@@ -234,6 +234,11 @@ impl Wal {
         later.map_or(self.first_segment(), |(number, _)| *number)
     }
 
+    /// Whether any segment is unnecessary if a snapshot covers everything up to this entry.
+    pub(super) fn has_segments_up_to(&self, covered: Index) -> bool {
+        self.first_segment() < self.first_needed(covered)
+    }
+
     /// Removes the segments before this one. `state.json` must already name this one as the first.
     pub(super) fn remove_before(&mut self, files: &dyn Files, first: u64) -> Result<(), WriteError> {
         while let Some(&(number, _)) = self.segments.first()

@@ -91,6 +91,40 @@ fn every_crash_point_leaves_what_was_acknowledged() {
     assert!(crashes > short_or_full(1_000, 10_000), "only {crashes}: are lives still long enough?");
 }
 
+/// Fault 6: a node that makes room may be killed, lose its power or see an error at any operation of that, and of the
+/// snapshots that follow without a fallback.
+#[test]
+fn every_crash_point_of_making_room_leaves_what_was_acknowledged() {
+    let (mut snapshots, mut segments) = (0, 0);
+    for seed in lives() {
+        let life: Vec<Step> =
+            life(seed, STEPS).into_iter().flat_map(|step| [step, Step::GiveUpFallback]).collect();
+        let whole = MemoryDisk::new();
+        live(&whole, &life);
+        for operation in 0..whole.operations() {
+            let what = whole.done(operation);
+            snapshots += usize::from(&*what == "remove snapshot.previous.json");
+            segments += usize::from(what.starts_with("remove log/0"));
+            for failure in [Failure::Death, Failure::Error(ErrorKind::Other)] {
+                let disk = MemoryDisk::new();
+                disk.fail_at(operation, failure);
+                let (model, under_way) = live(&disk, &life);
+                let allowed = allowed(&model, under_way.as_ref());
+                let circumstance = format!("life {seed}, {failure:?} at operation {operation} ({what})");
+                comes_back(&disk.after_kill(), &allowed, &circumstance);
+                for loss in [Loss::All, Loss::Names, Loss::Bytes, Loss::Some(operation as u64)] {
+                    comes_back(
+                        &disk.after_power_failure(loss),
+                        &allowed,
+                        &format!("{circumstance}, {loss:?}"),
+                    );
+                }
+            }
+        }
+    }
+    assert!(snapshots > 2 && segments > 2, "{snapshots} snapshots and {segments} segments were removed");
+}
+
 /// Fault 1: a killed process leaves data that is only in memory. If the next process relies on that data, it survives a
 /// power failure.
 #[test]

@@ -165,6 +165,92 @@ fn the_older_snapshot_and_the_log_stand_in_for_a_damaged_one() {
     assert_eq!(indexes(&disk).0, Some(3), "the one that stood in is still there");
 }
 
+/// A storage with the snapshots of the entries 10 and 20, and a log of many segments up to entry 22.
+fn with_two_snapshots() -> (MemoryDisk, Storage) {
+    let disk = MemoryDisk::new();
+    let (mut storage, _) = open(&disk).expect("the disk is new");
+    for index in 1..=22 {
+        storage.write(&[command(7, index, &[1; 1000])]).expect("it is written");
+        if index % 10 == 0 {
+            storage.write(&[snapshot(7, index)]).expect("it is written");
+        }
+    }
+    storage.tidy().expect("it is written");
+    (disk, storage)
+}
+
+fn segments(disk: &MemoryDisk) -> usize {
+    disk.paths().iter().filter(|path| path.ends_with(".log")).count()
+}
+
+/// Fault 6: the previous snapshot goes even if there is no room for `state.json`. Its segments follow when there is.
+#[test]
+fn making_room_leaves_the_newest_snapshot_and_the_log_since_then() {
+    let (disk, mut storage) = with_two_snapshots();
+    let before = segments(&disk);
+    disk.set_full(true);
+    assert!(storage.give_up_fallback().expect("it needs no room"));
+    assert!(!disk.paths().contains(&"snapshot.previous.json".to_owned()));
+    assert!(!storage.give_up_fallback().expect("it needs no room"), "nothing more was freed");
+    assert_eq!(segments(&disk), before);
+    disk.make_room();
+    assert!(storage.give_up_fallback().expect("it is written"));
+    assert!(segments(&disk) <= 2 && before > 4, "{} of {before} segments are left", segments(&disk));
+    assert!(!storage.give_up_fallback().expect("it needs no room"), "nothing is left to free");
+    assert_eq!(indexes(&disk.copy()), (Some(20), vec![21, 22], Vec::new()));
+
+    storage.write(&[snapshot(7, 22)]).expect("it is written");
+    storage.tidy().expect("it is written");
+    disk.change("snapshot.json", |bytes| bytes[100] ^= 1);
+    assert_eq!(indexes(&disk).0, Some(20), "the next snapshot has a fallback again");
+}
+
+/// Faults 6 and 12: the fallback is then the only copy of the data.
+#[test]
+fn no_room_is_made_unless_the_newest_snapshot_is_whole() {
+    let faults: [fn(&MemoryDisk); 4] = [
+        |disk| disk.change("snapshot.json", |bytes| bytes[100] ^= 1),
+        |disk| disk.make_unreadable("snapshot.json"),
+        |disk| disk.take_away("snapshot.json"),
+        |disk| {
+            let older = disk.bytes("snapshot.previous.json");
+            disk.change("snapshot.json", |bytes| *bytes = older);
+        },
+    ];
+    for fault in faults {
+        let (disk, mut storage) = with_two_snapshots();
+        fault(&disk);
+        let before = disk.paths();
+        assert!(!storage.give_up_fallback().expect("it only reads"));
+        storage.tidy().expect("it is written");
+        assert_eq!(disk.paths(), before);
+        let (snapshot_index, entries, _) = indexes(&disk);
+        assert_eq!((snapshot_index, entries), (Some(10), (11..=22).collect()));
+    }
+}
+
+/// Fault 12: a snapshot that the disk cannot read is reported as damaged, and is refused only if it is needed.
+#[test]
+fn an_unreadable_snapshot_is_damaged_and_not_absent() {
+    let names_error = |text: &str, file: &str| text.contains(file) && text.contains("a sector is bad");
+    let (disk, _) = with_two_snapshots();
+    disk.make_unreadable("snapshot.previous.json");
+    let (snapshot_index, entries, notes) = indexes(&disk);
+    assert_eq!((snapshot_index, entries), (Some(20), vec![21, 22]));
+    assert!(notes.iter().any(|note| names_error(note, "snapshot.previous.json")), "{notes:?}");
+
+    disk.make_unreadable("snapshot.json");
+    let before = disk.paths();
+    let refusal = refused(&disk);
+    assert!(names_error(&refusal.to_string(), "snapshot.json"), "{refusal}");
+    assert_eq!(disk.paths(), before);
+
+    let (disk, _) = with_two_snapshots();
+    disk.make_unreadable("snapshot.json");
+    assert_eq!(indexes(&disk).0, Some(10));
+    assert!(disk.paths().contains(&"snapshot.damaged.json".to_owned()));
+}
+
 /// Fault 12: a damaged snapshot from a leader is refused, because no log leads to its state.
 #[test]
 fn a_damaged_snapshot_without_its_log_is_refused() {

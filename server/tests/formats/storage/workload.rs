@@ -34,6 +34,7 @@ pub(crate) enum Step {
     /// Writes the draft of a snapshot. The next write has a snapshot: this one, unless another has overtaken it.
     Draft(Arc<Snapshot>),
     Tidy,
+    GiveUpFallback,
     Born,
     Peer(NodeId, u64),
 }
@@ -50,7 +51,7 @@ impl Model {
     pub(crate) fn take(&mut self, step: &Step) {
         match step {
             Step::Write(writes) => writes.iter().for_each(|write| self.persistent.take(write.clone())),
-            Step::Draft(_) | Step::Tidy => {}
+            Step::Draft(_) | Step::Tidy | Step::GiveUpFallback => {}
             Step::Born => self.born = true,
             Step::Peer(peer, disk_id) => {
                 self.peers.insert(*peer, *disk_id);
@@ -82,6 +83,7 @@ pub(crate) fn apply(storage: &mut Storage, step: &Step) -> Result<(), WriteError
             permit.write(snapshot.clone()).map(|draft| storage.adopt(draft))
         }
         Step::Tidy => storage.tidy(),
+        Step::GiveUpFallback => storage.give_up_fallback().map(drop),
         Step::Born => storage.confirm_first_disk(&[]),
         Step::Peer(peer, disk_id) => storage.remember_peer_disk(*peer, *disk_id),
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -205,6 +206,79 @@ fn fill_a_real_file_system() {
     assert_kept(&test, &acknowledged);
 }
 
+/// The disk holds two snapshots, but not a third. Only a further snapshot would replace the older one.
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "only Linux has namespaces")]
+fn a_snapshot_without_room_takes_that_of_the_previous_one() {
+    run_inside(&["mount", "-t", "tmpfs", "tmpfs", env!("CARGO_TARGET_TMPDIR")], || {
+        let (test, _disk, mut acknowledged) = alone_with_two_snapshots_on_a_full_disk();
+        // The store shrinks to less than the older snapshot.
+        for key in ["k0", "k1"] {
+            test.put(key, "v");
+            acknowledged.insert(key.to_owned(), "v".to_owned());
+        }
+        test.client().snapshot(&test.url("node-0")).block_on().expect("a snapshot");
+        test.kill("node-0");
+        test.spawn("node-0");
+        assert_kept(&test, &acknowledged);
+    });
+}
+
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "only Linux has namespaces")]
+fn a_log_without_room_takes_that_of_the_previous_snapshot() {
+    run_inside(&["mount", "-t", "tmpfs", "tmpfs", env!("CARGO_TARGET_TMPDIR")], || {
+        let (test, _disk, mut acknowledged) = alone_with_two_snapshots_on_a_full_disk();
+        until("the removal of the previous snapshot", || {
+            serves_again(&test, &mut acknowledged);
+            !test.data("node-0").join("snapshot.previous.json").exists()
+        });
+        test.kill("node-0");
+        test.spawn("node-0");
+        assert_kept(&test, &acknowledged);
+    });
+}
+
+/// Starts a single node, whose two snapshots are each larger than a segment. Returns the acknowledged writes too.
+fn alone_with_two_snapshots_on_a_full_disk() -> (TestCluster, Mounted, BTreeMap<String, String>) {
+    let test = TestCluster::unstarted(1);
+    fs::create_dir(test.data("node-0")).expect("a directory");
+    let disk = Mounted::at(&test.data("node-0"), "48m");
+    test.spawn("node-0");
+    let mut acknowledged = BTreeMap::new();
+    for count in [10, 1] {
+        (0..count).for_each(|_| serves_again(&test, &mut acknowledged));
+        test.client().snapshot(&test.url("node-0")).block_on().expect("a snapshot");
+    }
+    // Only now is it certain that the file is in place, and that the segments before the older snapshot are gone.
+    test.put("small", "v");
+    until("a shorter log", || !test.data("node-0").join("log/0000000000000001.log").exists());
+    disk.fill();
+    (test, disk, acknowledged)
+}
+
+/// The disk also holds the secret that the nodes of this user share.
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "only Linux has namespaces")]
+fn a_node_starts_again_on_a_full_disk() {
+    run_inside(&["mount", "-t", "tmpfs", "tmpfs", env!("CARGO_TARGET_TMPDIR")], || {
+        let test = TestCluster::unstarted(1);
+        let home = test.path("home");
+        fs::create_dir(&home).expect("a directory");
+        let disk = Mounted::at(&home, "8m");
+        let peers = test.peers(1);
+        let mut node = test.command(&["node", "--id", "node-0", "--data", "home/data", "--peers", &peers]);
+        node.env("XDG_CONFIG_HOME", &home);
+        test.spawn_command("node-0", &mut node);
+        test.put("city", "Oslo");
+        test.signal("node-0", Signal::TERM);
+        test.until_ended("node-0");
+        disk.fill();
+        test.spawn_command("node-0", &mut node);
+        assert_eq!(test.get("city").as_deref(), Some("Oslo"));
+    });
+}
+
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "only Linux has namespaces")]
 fn a_failed_recovery_cleans_up_although_its_log_is_a_mount_point() {
@@ -237,6 +311,13 @@ impl Mounted {
     fn at(dir: &Path, size: &str) -> Mounted {
         mount(&["-t", "tmpfs", "-o", &format!("size={size},mode=0700"), "tmpfs"], dir);
         Mounted(dir.to_owned())
+    }
+
+    /// Takes all free space, as another program would.
+    fn fill(&self) {
+        let mut file = fs::File::create(self.0.join("other.log")).expect("a file");
+        let error = io::copy(&mut io::repeat(0), &mut file).expect_err("the space ends");
+        assert_eq!(error.kind(), io::ErrorKind::StorageFull);
     }
 
     fn grow(&self, size: &str) {

@@ -23,6 +23,9 @@ impl Files for MemoryDisk {
 
     fn read(&self, name: &str) -> io::Result<Option<Vec<u8>>> {
         let state = self.state();
+        if state.find(name).is_some_and(|id| state.unreadable.contains(&id)) {
+            return Err(io::Error::other("a sector is bad"));
+        }
         Ok(state.find(name).and_then(|id| match &state.nodes[id] {
             Inode::File { now, .. } => Some(now.clone()),
             Inode::Dir { .. } => None,
@@ -66,6 +69,7 @@ impl Files for MemoryDisk {
         let mut state = self.state();
         state.begin(format_args!("remove {name}"), false)?;
         state.find(name).ok_or(ErrorKind::NotFound)?;
+        state.note_removal(name);
         let (dir, name) = split(name);
         state.change_name(dir, NameChange::Unset(name.to_owned()))
     }

@@ -61,6 +61,7 @@ use self::log_on_disk::LogOnDisk;
 use self::quota::Quota;
 use self::round_window::RoundWindow;
 use self::snapshot_due::SnapshotDue;
+use self::snapshots::SecondAttempt;
 pub(super) use self::start::ActorParts;
 use self::transfers::Transfers;
 use crate::feed::FeedRecorder;
@@ -114,6 +115,8 @@ pub(super) struct Actor {
     asked_before_end: BTreeSet<NodeId>,
     draft_lock: DraftLock,
     snapshot_due: SnapshotDue,
+    /// `None` unless the last snapshot found no room, and gets another attempt.
+    second_attempt: Option<SecondAttempt>,
     out: Output,
     waiting: UnansweredRequests,
     gathered: PendingBatch,
@@ -270,6 +273,7 @@ impl Actor {
             ActorInput::Request(request) => self.handle(request),
             ActorInput::Restored { index, store, bytes } => self.restored(index, *store, bytes),
             ActorInput::SnapshotDrafted(draft) => self.snapshot_drafted(draft),
+            ActorInput::RoomMade => self.second_attempt = Some(SecondAttempt::Due),
             ActorInput::Hello { peer, term, last, answer } => {
                 let _ = answer.send(self.peer_acks.hello(peer, term, last));
             }

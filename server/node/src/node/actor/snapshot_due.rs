@@ -91,7 +91,8 @@ impl SnapshotDue {
 
     /// Starts to count from zero: a snapshot of everything applied was begun.
     pub(super) fn begun(&mut self, store_size: u64) {
-        self.replaced = Some(std::mem::take(&mut self.log).memory_bytes);
+        // A second attempt also replaces the log that the first one was to replace.
+        self.replaced = Some(self.replaced.unwrap_or(0) + std::mem::take(&mut self.log).memory_bytes);
         self.store_sizes = [store_size, self.store_sizes[0]];
     }
 

@@ -3,6 +3,9 @@
 //! Neither the actor nor the disk thread waits for that, however large the store is. The core learns of a snapshot when
 //! its file is durable. The disk thread then puts the file to use, in order with the writes, and the snapshot replaces
 //! the log up to its last entry. From then on the store reads its values from that snapshot.
+//!
+//! If a snapshot finds no room, the disk thread frees what it can, and the snapshot gets a second attempt at once,
+//! before the log grows into that room.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,6 +18,14 @@ use crate::node::handle::request::{Rejection, Responder};
 use crate::platform::{spawn_blocking, spawn_thread};
 use crate::storage::{SnapshotDraft, WriteError};
 use crate::store::SavedState;
+
+/// The state of the second attempt at a snapshot that found no room.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum SecondAttempt {
+    WaitsForRoom,
+    Due,
+    UnderWay,
+}
 
 impl Actor {
     pub(super) fn snapshot_wanted(&mut self, answer: Responder<Result<EntryId, Rejection>>) {
@@ -35,9 +46,14 @@ impl Actor {
         }
         let entries = self.node.entries_to_compact();
         let log_is_needed = self.node.log_is_needed();
-        if self.snapshot_due.is_due(entries, self.store.size(), log_is_needed)
-            || !self.waiting.snapshots.is_empty()
-        {
+        let is_due = match self.second_attempt {
+            Some(attempt) => attempt == SecondAttempt::Due,
+            None => {
+                self.snapshot_due.is_due(entries, self.store.size(), log_is_needed)
+                    || !self.waiting.snapshots.is_empty()
+            }
+        };
+        if is_due {
             self.take_snapshot();
         }
     }
@@ -57,6 +73,9 @@ impl Actor {
         let state = self.store.freeze();
         let inbox = self.inbox.clone();
         self.snapshot_due.begun(self.store.size());
+        if self.second_attempt.is_some() {
+            self.second_attempt = Some(SecondAttempt::UnderWay);
+        }
         let draft = move || {
             let saved = state.save();
             drop(state);
@@ -81,9 +100,10 @@ impl Actor {
     /// Handles a snapshot whose file is durable; `None` if there was no room for it.
     pub(super) fn snapshot_drafted(&mut self, draft: Option<(SnapshotDraft, SavedState)>) {
         let Some((draft, saved)) = draft else {
-            self.no_snapshot(Rejection::DiskFull);
+            self.snapshot_found_no_room();
             return;
         };
+        self.second_attempt = None;
         let index = draft.snapshot().last_included.index;
         let data = draft.snapshot().data.clone();
         self.snapshot_due.taken(data.len() as u64);
@@ -101,6 +121,16 @@ impl Actor {
         }
     }
 
+    fn snapshot_found_no_room(&mut self) {
+        // A disk thread that waits for room has freed what it can, and takes no further job.
+        if self.second_attempt.is_some() || self.disk.gauge().is_full() {
+            self.no_snapshot(Rejection::DiskFull);
+            return;
+        }
+        self.second_attempt = Some(SecondAttempt::WaitsForRoom);
+        self.disk.make_room(self.inbox.clone());
+    }
+
     /// Whether the log has waited for the snapshot under way for several election timeouts, with no room for writes. A
     /// shorter wait is normal when clients write faster than the disk.
     pub(super) fn is_snapshot_stalled(&self) -> bool {
@@ -109,6 +139,7 @@ impl Actor {
     }
 
     fn no_snapshot(&mut self, why: Rejection) {
+        self.second_attempt = None;
         self.snapshot_due.postpone(self.entries_since_snapshot());
         for (_, responder) in self.waiting.snapshots.drain(..) {
             responder.tell(Err(why.clone()));

@@ -74,6 +74,7 @@ impl Actor {
             stall_timeout: settings.stall_timeout(),
             round_windows: BTreeMap::new(),
             chunk_sizes: ChunkSizes::default(),
+            second_attempt: None,
             first_leader: None,
             lease_guard: LeaseGuard::default(),
             asked_at: Micros::ZERO,

@@ -13,6 +13,7 @@ use mini_raft_protocol::{NodeId, Write, WriteId};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tokio::time::Instant;
 
+use super::handle::inbox::{ActorInput, Inbox};
 use crate::platform::{self, JobQueue, Jobs, pause_thread, simulated_disk_delay, start_worker};
 use crate::settings::peers::PEERS_MAX;
 use crate::storage::{Contradiction, KnownAddresses, Lineage, SnapshotDraft, Storage, WriteError};
@@ -39,6 +40,8 @@ enum Job {
     Write(Vec<Write>),
     /// Use this file for a snapshot that is in one of the next writes.
     Adopt(SnapshotDraft),
+    /// Make room for a snapshot, as far as that is possible, and then tell the actor.
+    MakeRoom(Inbox),
     /// Remember the disk of a peer, unless one is known already. The answer is the disk that was known before, if any.
     RememberPeer {
         peer: NodeId,
@@ -152,6 +155,11 @@ impl DiskHandle {
     /// Passes on the file of a snapshot that is in one of the next writes.
     pub(super) fn adopt(&self, draft: SnapshotDraft) {
         self.send(Job::Adopt(draft));
+    }
+
+    /// Frees what a healthy node does not need, and then puts [`ActorInput::RoomMade`] into this inbox.
+    pub(super) fn make_room(&self, inbox: Inbox) {
+        self.send(Job::MakeRoom(inbox));
     }
 
     /// Remembers the disk of a peer, unless one is known already, and returns the disk that was known before. For a
@@ -278,6 +286,10 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                 None | Some(Job::Write(_)) => {
                     self.if_there_is_room(Storage::tidy);
                 }
+                Some(Job::MakeRoom(inbox)) => {
+                    self.give_up_fallback();
+                    inbox.put(ActorInput::RoomMade);
+                }
                 Some(Job::Adopt(draft)) => self.storage.adopt(draft),
                 Some(Job::RememberPeer { peer, disk_id, answer, _permit }) => {
                     let known = known(&self.known_peers, peer);
@@ -365,6 +377,20 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
         }
     }
 
+    /// Removes the previous snapshot and the log that only it needs. Returns whether there may be more room now.
+    fn give_up_fallback(&mut self) -> bool {
+        match self.storage.give_up_fallback() {
+            Ok(true) => {
+                tracing::warn!(
+                    "the disk has too little room, so this node keeps only its newest snapshot and the log since then"
+                );
+                true
+            }
+            Ok(false) | Err(WriteError::Full { .. }) => false,
+            Err(error) => give_up(&error),
+        }
+    }
+
     /// Repeats a write until it is durable. It waits for room on a full disk: nothing was written, so the contents of
     /// the disk are certain, and the write was not acknowledged, so a node that stops may leave it undone. After any
     /// other failure it is unknown what is on stable storage, and no sync may be retried (the kernel may have discarded
@@ -379,6 +405,10 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
             let result = write(&mut self.storage);
             simulated_disk_delay().await;
             self.gauge.count_sync(began);
+            // The snapshot that would free room may wait behind this very write.
+            if matches!(result, Err(WriteError::Full { .. })) && self.give_up_fallback() {
+                continue;
+            }
             match result {
                 Ok(()) => {
                     if self.gauge.full.swap(false, Ordering::Relaxed) {

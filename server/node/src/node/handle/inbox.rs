@@ -19,6 +19,8 @@ pub(in crate::node) enum ActorInput {
     WriteDone(WriteId),
     /// The file of a snapshot is durable, but not in use yet. `None` if there was no room for it.
     SnapshotDrafted(Option<(SnapshotDraft, SavedState)>),
+    /// The disk thread has freed what it can, after a snapshot found no room.
+    RoomMade,
     /// A thread has restored the store from the snapshot that ends at `index` and has this many bytes.
     Restored { index: Index, store: Box<Store>, bytes: u64 },
     /// A peer has started, with this term and last log entry. The answer has a reason to refuse the peer, if that is
