@@ -51,6 +51,7 @@ x-environment: &environment
   # nodes forward requests that use these names to the leader.
   MINI_RAFT_PUBLIC_NAMES: localhost,127.0.0.1
   # The default quota assumes that a node has its machine to itself.
+  # With this one, each volume can need up to 2 GiB of disk space.
   MINI_RAFT_QUOTA: 128MiB
   # MINI_RAFT_CLIENT_TOKEN_FILE: /run/secrets/client-token
   MINI_RAFT_PEERS: >-

@@ -165,4 +165,5 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        resources: { requests: { storage: 1Gi } }
+        # At least ten times the quota, plus 512 MiB.
+        resources: { requests: { storage: 2Gi } }
