@@ -179,10 +179,9 @@ golden: ## Update the output in tests/golden/ and the recorded beginning of Play
 	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-presenter the_animation_is_up_to_date
 
 .PHONY: mutants
-mutants: ## Switch off each rule of Raft in turn, find a seed that shows the effect, and write it to docs/protocol.md
+mutants: ## Switch off each rule of Raft in turn, find a seed that shows the effect, and write it to tests/data/mutants.json
 	@scripts/setup.sh rust
 	cargo run --release --locked -p mini-raft-server -- mutants --format json --output tests/data/mutants.json
-	UPDATE_GOLDENFILES=1 cargo test --locked -p mini-raft-tests --test suite every_seed_is_the_one_that_the_search_found
 
 .PHONY: screenshots
 screenshots: ## Take the pictures of docs/images from the built page (dist/)

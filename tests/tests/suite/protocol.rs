@@ -1,16 +1,11 @@
 //! Plays the tables of `docs/protocol.md`: the script or scenario beside each switch fails without its rule.
-//! `make mutants` writes the table of seeds.
-
-use std::fs;
 
 use mini_raft_core::play::play;
 use mini_raft_core::raft::Rule;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_tests::files::{read, root};
-use mini_raft_tests::mutants;
 
 const PAGE: &str = "docs/protocol.md";
-const SEEDS_HEADER: &str = "| Switch | Seed | Broken guarantee |\n|---|---|---|\n";
 
 /// A row of a table of rules.
 struct Row {
@@ -76,27 +71,6 @@ fn every_script_and_scenario_beside_a_switch_notices_when_its_rule_is_left_out()
     }
     assert!(silent.is_empty(), "{}", silent.join("\n"));
     assert!(unplayed.is_empty(), "{PAGE} names nothing that shows {unplayed:?}");
-}
-
-/// The table of seeds has all seeds that the search found, and no other row.
-#[test]
-fn every_seed_is_the_one_that_the_search_found() {
-    let mut found = String::new();
-    for mutants::Row { rule, seed, wrong, .. } in mutants::rows() {
-        if let Some(seed) = seed {
-            found += &format!("| `{rule}` | {seed} | `{wrong}` |\n");
-        }
-    }
-    let page = read(PAGE);
-    let (before, rest) = page.split_once(SEEDS_HEADER).expect("the page has a table of seeds");
-    let listed: String = rest.split_inclusive('\n').take_while(|line| line.starts_with('|')).collect();
-    if std::env::var_os("UPDATE_GOLDENFILES").is_none() {
-        assert_eq!(listed, found, "{PAGE}: the table of seeds is old: run `make mutants`");
-        return;
-    }
-    let after = &rest[listed.len()..];
-    let updated = [before, SEEDS_HEADER, &found, after].concat();
-    fs::write(root().join(PAGE), updated).expect("the page can be written");
 }
 
 #[test]
