@@ -33,7 +33,8 @@
 //! - The cluster serves again within a minute after the faults end. No node exits or refuses a request without a cause.
 //! - Whenever `mini-raft status` says healthy, the cluster survives the loss of a node.
 //! - If two clusters have a member at the same address, at most one of them serves.
-//! - The cluster survives the operator's jobs and mistakes, such as new settings, wrong addresses and copied directories.
+//! - The cluster survives the operator's jobs and mistakes, such as new settings, wrong addresses and copied
+//!   directories.
 //!
 //! In about one run of 25, all disks are slow, or all links narrow, until the end. Writes must go on meanwhile.
 //!

@@ -12,6 +12,7 @@
 //! | `identity.json` | the identity of the cluster, and whether a recovery has replaced it (`identity.rs`) |
 //! | `RECOVERING` | exists only until `mini-raft recover` has made the directory (`recovery.rs`) |
 //! | `LOCK` | the process that uses the directory (`lock.rs`) |
+//! | names that end in `.new` | files that the node is still writing |
 //!
 //! # What makes a write durable
 //! Only the log does. Everything that a node asks to write (term and vote, a truncation of the log, entries, the fact

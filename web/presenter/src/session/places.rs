@@ -1,7 +1,7 @@
 //! Keeps a [`Bookmark`] for each [`Place`]. The tab's storage mirrors them, so that they outlast a reload.
 //!
-//! A run that is not on the screen exists only as its bookmark. `player/switch_run.rs` stores the run that leaves, `go.rs`
-//! returns to a place, and `navigation.rs` ties the places to the browser's history.
+//! A run that is not on the screen exists only as its bookmark. `player/switch_run.rs` stores the run that leaves,
+//! `go.rs` returns to a place, and `navigation.rs` ties the places to the browser's history.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;

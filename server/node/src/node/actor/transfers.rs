@@ -1,5 +1,12 @@
 //! Hands leadership over (thesis 3.10), because a client asked for it or because this node's disk is full or hangs.
 //! Answers the requests for that when the outcome is known.
+//!
+//! A disk hangs if an entry has waited for it eight times as long as the followers took to commit the entry without it,
+//! and longer than both one second and half the shortest election timeout.
+//!
+//! A leader gives up on a successor that has not taken over within the longest election timeout. If it was told to stop,
+//! it then asks the next follower that answers. If the request names no node, it asks the next one that answers and has
+//! the whole log.
 
 use std::collections::BTreeSet;
 

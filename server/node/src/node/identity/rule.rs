@@ -1,4 +1,12 @@
 //! Decides whether a node may serve, from its flags and the reports of other nodes. Nothing here does I/O.
+//!
+//! When two clusters each have a member at the same address, these rules decide which one stops:
+//!
+//! - A *working* cluster takes priority, so a single stray node never stops it. A cluster is working if two or more of
+//!   its nodes have had a leader in the last ten seconds.
+//! - A cluster made by `mini-raft recover` replaces the cluster that it was made from, whose nodes exit. If the old
+//!   cluster still has a leader, this happens only once the new one has a second voter.
+//! - A node that began as a cluster of one, and that nobody has joined, has the lowest priority.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,7 @@
 //! An HTTP connection to a peer.
+//!
+//! A node tries again to connect when it has had no answer for one second or the shortest election timeout, whichever is
+//! longer. On macOS, the system's own, longer limit decides when a silent connection ends.
 
 use std::convert::Infallible;
 use std::time::Duration;
