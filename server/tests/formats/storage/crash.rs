@@ -65,7 +65,7 @@ fn comes_back(disk: &MemoryDisk, allowed: &[Model], circumstance: &str) {
     assert_eq!(Model::of(&storage, &recovered), expected, "{circumstance}, and again");
 }
 
-/// Faults 1, 2, 9 and 16: a power failure may interrupt any operation, and take away any part of what was not synced.
+/// A power failure may interrupt any operation, and take away any part of what was not synced.
 /// Everything that was acknowledged is still there, the write under way is there as a whole or not at all, and nothing
 /// that was truncated comes back.
 #[test]
@@ -91,7 +91,7 @@ fn every_crash_point_leaves_what_was_acknowledged() {
     assert!(crashes > short_or_full(1_000, 10_000), "only {crashes}: are lives still long enough?");
 }
 
-/// Fault 6: a node that makes room may be killed, lose its power or see an error at any operation of that, and of the
+/// A node that makes room may be killed, lose its power or see an error at any operation of that, and of the
 /// snapshots that follow without a fallback.
 #[test]
 fn every_crash_point_of_making_room_leaves_what_was_acknowledged() {
@@ -125,7 +125,7 @@ fn every_crash_point_of_making_room_leaves_what_was_acknowledged() {
     assert!(snapshots > 2 && segments > 2, "{snapshots} snapshots and {segments} segments were removed");
 }
 
-/// Fault 1: a killed process leaves data that is only in memory. If the next process relies on that data, it survives a
+/// A killed process leaves data that is only in memory. If the next process relies on that data, it survives a
 /// power failure.
 #[test]
 fn what_was_read_after_a_kill_is_durable() {
@@ -149,7 +149,7 @@ fn what_was_read_after_a_kill_is_durable() {
     }
 }
 
-/// Fault 7: after a failed sync, the next process reads what the system has in memory, not what is on the disk. The
+/// After a failed sync, the next process reads what the system has in memory, not what is on the disk. The
 /// data that it relies on survives a power failure all the same.
 #[test]
 fn what_was_read_after_a_failed_sync_is_durable() {
@@ -176,7 +176,7 @@ fn what_was_read_after_a_failed_sync_is_durable() {
     assert!(failed > short_or_full(50, 500), "only {failed} syncs failed");
 }
 
-/// Fault 7: a start writes again what it has read, and the power may fail in the middle of that, too.
+/// A start writes again what it has read, and the power may fail in the middle of that, too.
 #[test]
 fn a_start_that_is_interrupted_loses_nothing_that_was_acknowledged() {
     let mut crashes = 0;

@@ -98,7 +98,7 @@ fn stride() -> usize {
     short_or_full(13, 1)
 }
 
-/// Faults 9 to 12: if any byte of any file changes, the node does not start, or starts with everything that was
+/// If any byte of any file changes, the node does not start, or starts with everything that was
 /// acknowledged. It never accepts a shorter or a different log.
 #[test]
 fn every_changed_byte_is_refused_or_harmless() {
@@ -119,7 +119,7 @@ fn every_changed_byte_is_refused_or_harmless() {
     }
 }
 
-/// Fault 13: a required file that was cut anywhere, even at the end of a record, is refused.
+/// A required file that was cut anywhere, even at the end of a record, is refused.
 #[test]
 fn every_cut_file_is_refused_or_harmless() {
     for (seed, steps, end) in LIVES {
@@ -136,7 +136,7 @@ fn every_cut_file_is_refused_or_harmless() {
     }
 }
 
-/// Fault 13: a log whose last records became zeros is refused if `state.json` knows any of them.
+/// A log whose last records became zeros is refused if `state.json` knows any of them.
 #[test]
 fn a_log_that_lost_its_last_records_is_refused() {
     // The process closed its storage, or was killed after a while without writes.
@@ -158,7 +158,7 @@ fn zeros_at_the_end_are_seen(disk: &MemoryDisk, model: &Model, history: &[Entry]
     }
 }
 
-/// Faults 14, 15 and 17: if a required file is missing, the node does not start, and names the file.
+/// If a required file is missing, the node does not start, and names the file.
 #[test]
 fn every_missing_file_is_refused_or_harmless() {
     for (seed, steps, end) in LIVES {

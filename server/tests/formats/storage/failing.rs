@@ -42,7 +42,7 @@ fn operations(life: &[Step]) -> std::ops::Range<usize> {
     made.operations()..whole.operations()
 }
 
-/// Fault 7: whichever operation fails, the storage reports it, and never uses the disk again.
+/// Whichever operation fails, the storage reports it, and never uses the disk again.
 #[test]
 fn after_a_failed_operation_nothing_is_done_any_more() {
     let life = life(11, steps());
@@ -58,7 +58,7 @@ fn after_a_failed_operation_nothing_is_done_any_more() {
     assert!(failed > 100, "only {failed} operations failed");
 }
 
-/// Fault 6: whenever the disk becomes full, everything that was acknowledged stays, and the refused step has no effect.
+/// Whenever the disk becomes full, everything that was acknowledged stays, and the refused step has no effect.
 /// The same step succeeds when there is space again.
 #[test]
 fn a_full_disk_refuses_and_goes_on_when_there_is_room() {
@@ -96,7 +96,7 @@ fn a_full_disk_refuses_and_goes_on_when_there_is_room() {
     assert!(refused > 100, "only {refused} steps were refused");
 }
 
-/// Fault 6: if the file system finds no space although it was reserved, the write is refused as a whole. The process
+/// If the file system finds no space although it was reserved, the write is refused as a whole. The process
 /// has to end only if the files of a snapshot have been renamed already.
 #[test]
 fn a_reservation_that_does_not_hold_refuses_the_write_or_ends_the_process() {
@@ -154,7 +154,7 @@ fn a_reservation_that_does_not_hold_refuses_the_write_or_ends_the_process() {
     assert!(refused > 100 && ended > 0, "{refused} refused, {ended} ended");
 }
 
-/// Fault 8: a write that stores only half of its bytes is completed, and an interrupted one is repeated.
+/// A write that stores only half of its bytes is completed, and an interrupted one is repeated.
 #[test]
 fn short_and_interrupted_writes_are_completed() {
     let life = life(13, steps());

@@ -17,7 +17,7 @@ fn with(faults: &Arc<Faults>) -> StorageOptions {
     StorageOptions { faults: Some(faults.clone()), ..StorageOptions::default() }
 }
 
-/// Fault 7: a failed sync is reported, and the real files still hold everything that was acknowledged.
+/// A failed sync is reported, and the real files still hold everything that was acknowledged.
 #[test]
 fn a_failed_sync_of_a_real_file_is_reported() {
     let dir = tempfile::tempdir().expect("a directory");
@@ -35,7 +35,7 @@ fn a_failed_sync_of_a_real_file_is_reported() {
     assert_eq!(entries[0], command(1, 1, b"a").entries[0], "what was acknowledged is there");
 }
 
-/// Faults 6 and 8 with real files: a full disk, half a write, and a write that a signal interrupts.
+/// With real files, a full disk is recognised, and half a write or one that a signal interrupts is completed.
 #[test]
 fn a_full_disk_is_recognized_and_short_writes_are_completed() {
     let dir = tempfile::tempdir().expect("a directory");

@@ -43,7 +43,7 @@ fn a_real_directory_is_made_and_read_back() {
     assert!(again.born && again.disk_id == recovered.disk_id && storage.disk_id() == recovered.disk_id);
 }
 
-/// Fault 18: the directory of another node or another cluster is refused, and the message names both owners.
+/// The directory of another node or another cluster is refused, and the message names both owners.
 #[test]
 fn a_directory_with_another_owner_is_refused() {
     let dir = tempfile::tempdir().expect("a directory");
@@ -61,7 +61,7 @@ fn a_directory_with_another_owner_is_refused() {
     }
 }
 
-/// Fault 19: if two processes use the same directory, the second is refused, and the message names the first.
+/// If two processes use the same directory, the second is refused, and the message names the first.
 #[test]
 fn a_directory_in_use_is_refused() {
     let dir = tempfile::tempdir().expect("a directory");
@@ -84,7 +84,7 @@ fn a_directory_with_other_files_is_refused() {
     assert_eq!(fs::read_dir(dir.path()).expect("it can be listed").count(), 1, "nothing was added");
 }
 
-/// Fault 22: if the directory cannot be made, the message names the path and the reason.
+/// If the directory cannot be made, the message names the path and the reason.
 #[test]
 fn a_file_instead_of_a_directory_is_refused() {
     let dir = tempfile::tempdir().expect("a directory");

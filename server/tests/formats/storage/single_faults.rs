@@ -51,7 +51,7 @@ fn indexes(disk: &MemoryDisk) -> (Option<u64>, Vec<u64>, Vec<String>) {
     (snapshot, entries.collect(), recovered.notes)
 }
 
-/// Fault 9: if a record breaks off after the last one that `state.json` knows, the start cuts it and reports that. The
+/// If a record breaks off after the last one that `state.json` knows, the start cuts it and reports that. The
 /// record does not come back.
 #[test]
 fn a_torn_last_record_is_cut_and_reported() {
@@ -65,7 +65,7 @@ fn a_torn_last_record_is_cut_and_reported() {
     assert_eq!((entries, notes), (vec![1, 2, 3, 4, 5], Vec::new()));
 }
 
-/// Fault 9, the other way: a record that `state.json` knows was acknowledged, so it is not cut.
+/// A record that `state.json` knows was acknowledged, so it is not cut.
 #[test]
 fn a_torn_record_that_was_acknowledged_is_refused() {
     let disk = with_six_entries(true);
@@ -89,7 +89,7 @@ fn persist_torn_tail_vs_corrupt_middle() {
     assert_eq!(refused(&torn_after("value 3")).problems[0].kind, ProblemKind::Damaged);
 }
 
-/// Fault 10: a flipped bit inside the log is refused. The message names the file, the offset, what was expected and
+/// A flipped bit inside the log is refused. The message names the file, the offset, what was expected and
 /// found, and what to do.
 #[test]
 fn a_bit_flip_inside_the_log_is_refused_with_its_offset() {
@@ -106,7 +106,7 @@ fn a_bit_flip_inside_the_log_is_refused_with_its_offset() {
     assert!(text.contains("start the node with an empty one"), "{text}");
 }
 
-/// Fault 10: a flipped bit in the last record is refused, too, although nothing follows the record and `state.json`
+/// A flipped bit in the last record is refused, too, although nothing follows the record and `state.json`
 /// does not know it.
 #[test]
 fn a_bit_flip_in_the_last_record_is_not_a_torn_record() {
@@ -116,7 +116,7 @@ fn a_bit_flip_in_the_last_record_is_not_a_torn_record() {
     assert_eq!(refused(&disk).problems[0].kind, ProblemKind::Damaged);
 }
 
-/// Fault 11: a changed term or vote in `state.json` is refused, even if the checksum was corrected.
+/// A changed term or vote in `state.json` is refused, even if the checksum was corrected.
 #[test]
 fn another_term_or_vote_is_refused() {
     let whole = with_six_entries(true);
@@ -143,7 +143,7 @@ fn checksummed(text: &str) -> Vec<u8> {
     format!("{body},\n  \"checksum\": \"crc32c:{:08x}\"\n}}\n", crc32c::crc32c(body.as_bytes())).into_bytes()
 }
 
-/// Fault 12: the previous snapshot and the log replace a damaged snapshot. The damaged file is kept under another name.
+/// The previous snapshot and the log replace a damaged snapshot. The damaged file is kept under another name.
 #[test]
 fn the_older_snapshot_and_the_log_stand_in_for_a_damaged_one() {
     let disk = with_six_entries(false);
@@ -183,7 +183,7 @@ fn segments(disk: &MemoryDisk) -> usize {
     disk.paths().iter().filter(|path| path.ends_with(".log")).count()
 }
 
-/// Fault 6: the previous snapshot goes even if there is no room for `state.json`. Its segments follow when there is.
+/// The previous snapshot goes even if there is no room for `state.json`. Its segments follow when there is.
 #[test]
 fn making_room_leaves_the_newest_snapshot_and_the_log_since_then() {
     let (disk, mut storage) = with_two_snapshots();
@@ -205,7 +205,7 @@ fn making_room_leaves_the_newest_snapshot_and_the_log_since_then() {
     assert_eq!(indexes(&disk).0, Some(20), "the next snapshot has a fallback again");
 }
 
-/// Faults 6 and 12: the fallback is then the only copy of the data.
+/// The fallback is then the only copy of the data.
 #[test]
 fn no_room_is_made_unless_the_newest_snapshot_is_whole() {
     let faults: [fn(&MemoryDisk); 4] = [
@@ -229,7 +229,7 @@ fn no_room_is_made_unless_the_newest_snapshot_is_whole() {
     }
 }
 
-/// Fault 12: a snapshot that the disk cannot read is reported as damaged, and is refused only if it is needed.
+/// A snapshot that the disk cannot read is reported as damaged, and is refused only if it is needed.
 #[test]
 fn an_unreadable_snapshot_is_damaged_and_not_absent() {
     let names_error = |text: &str, file: &str| text.contains(file) && text.contains("a sector is bad");
@@ -251,7 +251,7 @@ fn an_unreadable_snapshot_is_damaged_and_not_absent() {
     assert!(disk.paths().contains(&"snapshot.damaged.json".to_owned()));
 }
 
-/// Fault 12: a damaged snapshot from a leader is refused, because no log leads to its state.
+/// A damaged snapshot from a leader is refused, because no log leads to its state.
 #[test]
 fn a_damaged_snapshot_without_its_log_is_refused() {
     let disk = with_six_entries(false);
@@ -263,7 +263,7 @@ fn a_damaged_snapshot_without_its_log_is_refused() {
     assert!(refusal.problems[0].file.ends_with("snapshot.json"), "{refusal}");
 }
 
-/// Fault 16: a snapshot that became durable before the record that names it does not count, and does no harm.
+/// A snapshot that became durable before the record that names it does not count, and does no harm.
 #[test]
 fn a_snapshot_that_the_log_does_not_name_does_not_count() {
     let disk = with_six_entries(false);
@@ -280,7 +280,7 @@ fn a_snapshot_that_the_log_does_not_name_does_not_count() {
     assert_eq!(indexes(&disk), (Some(3), vec![4, 5, 6], Vec::new()));
 }
 
-/// Fault 17: if the log overlaps the snapshot, the entries that the snapshot covers are skipped.
+/// If the log overlaps the snapshot, the entries that the snapshot covers are skipped.
 #[test]
 fn what_a_snapshot_covers_is_skipped() {
     let disk = with_six_entries(false);
@@ -289,7 +289,7 @@ fn what_a_snapshot_covers_is_skipped() {
     assert_eq!(indexes(&disk), (Some(4), vec![5, 6], Vec::new()));
 }
 
-/// Fault 17: if a segment is missing at the beginning or in the middle of the log, the message names it.
+/// If a segment is missing at the beginning or in the middle of the log, the message names it.
 #[test]
 fn a_missing_segment_is_refused_by_name() {
     let disk = with_six_entries(false);
@@ -307,7 +307,7 @@ fn a_missing_segment_is_refused_by_name() {
     }
 }
 
-/// Fault 24: a file of any kind with a newer format is refused for that reason.
+/// A file of any kind with a newer format is refused for that reason.
 #[test]
 fn a_newer_format_is_refused() {
     let disk = with_six_entries(false);
@@ -343,7 +343,7 @@ fn a_segment_of_another_disk_is_refused() {
     assert!(refused(&disk).to_string().contains("a segment of disk"));
 }
 
-/// Fault 20: a disk is fresh until something is written to its log. The storage remembers that the node was born.
+/// A disk is fresh until something is written to its log. The storage remembers that the node was born.
 #[test]
 fn an_empty_disk_is_fresh_and_its_bootstrap_is_remembered() {
     let disk = MemoryDisk::new();
@@ -358,7 +358,7 @@ fn an_empty_disk_is_fresh_and_its_bootstrap_is_remembered() {
     assert_eq!(life(|_| {}), (false, true));
 }
 
-/// Fault 21: the storage saves what peers have promised, but not at once: that waits until there is nothing else to
+/// The storage saves what peers have promised, but not at once: that waits until there is nothing else to
 /// write.
 #[test]
 fn acknowledgements_of_peers_are_saved_with_the_next_state_file() {
