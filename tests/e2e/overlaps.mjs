@@ -73,7 +73,7 @@ export function panelOverlaps() {
   };
   const boxes = (parent, selector) =>
     [...parent.querySelectorAll(selector)].filter((it) => it.checkVisibility()).map((it) => ({ name: it.className || it.localName, box: it.getBoundingClientRect() }));
-  compare(boxes(document, ".stage, .caption, .hint, .logs, .stage-foot, .data-table, .side"));
+  compare(boxes(document, ".stage, .caption, .guide > .hint, .logs, .stage-foot, .data-table, .side"));
 
   const panel = document.querySelector("[role=tabpanel]:not([hidden])");
   if (panel.scrollWidth > panel.clientWidth) faults.push("the panel scrolls sideways");
@@ -85,7 +85,11 @@ export function panelOverlaps() {
     if (!text.data.trim() || !owner.checkVisibility() || owner.closest("svg, select, .state-table, .for-screen-readers")) continue;
     const range = new Range();
     range.selectNode(text);
-    parts.push(...[...range.getClientRects()].map((box) => ({ name: `“${text.data}”`, box })));
+    // The lines of Events scroll above their foot, which hides those that are further down.
+    const end = owner.closest(".events-lines")?.getBoundingClientRect() ?? { top: -Infinity, bottom: Infinity };
+    for (const { left, right, top, bottom } of range.getClientRects()) {
+      parts.push({ name: `“${text.data}”`, box: { left, right, top: Math.max(top, end.top), bottom: Math.min(bottom, end.bottom) } });
+    }
   }
   compare(parts);
   return faults;
