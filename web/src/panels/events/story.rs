@@ -80,7 +80,7 @@ pub fn Story() -> impl IntoView {
         >
             <Intro/>
             <p class="note" hidden=move || !view.read().has_earlier>"For earlier lines, go back on the timeline."</p>
-            <p class="note" hidden=move || !view.read().lines.is_empty()>"Nobody has won an election yet."</p>
+            <p class="note" hidden=move || !view.read().lines.is_empty()>"There is nothing to tell yet."</p>
             <ol><For each=lines key=identity let:line><Line view line on_key_moment=follow_again/></For></ol>
             <p class="note" hidden=move || !view.read().has_later>"The story goes on."</p>
         </div>

@@ -48,7 +48,7 @@ fn a_crash_and_a_split_take_seven_lines() {
         "node-4 wins term 2 with 3 votes. It commits entries 7 to 9.",
         "node-3 restarts with 6 entries.",
         "The network splits. node-3 and node-4 are cut off.",
-        "node-4 steps down. It hears only 2 of 5, and needs 3.",
+        "node-4 steps down. It hears too few: it needs 3 of 5.",
         "node-2 wins term 3 with 3 votes. It commits entries 10 to 15.",
     ];
     assert_eq!(told(&session), expected);
@@ -181,4 +181,39 @@ fn a_forgotten_past_is_told_again_when_the_user_goes_back() {
     assert!(told[0].contains("wins term"), "{told:?}");
     assert!(told[1].contains("begins to hand over"), "{told:?}");
     assert!(!story(&session, None).has_earlier);
+}
+
+#[test]
+fn a_link_that_is_cut_twice_counts_once() {
+    let mut session = in_laboratory(&scenario(1, 3, PAPER));
+    run_to(&mut session, 20);
+    session.update(ClusterMsg::CutBoth(0, 1));
+    session.update(ClusterMsg::Isolate(0));
+    assert_eq!(told(&session), ["2 links of node-0 are cut. They lead to node-1 and node-2."]);
+}
+
+#[test]
+fn a_group_without_servers_is_no_side_of_a_split() {
+    let cases = [
+        (r#"[[], ["node-0", "node-1"]]"#, "Only the links among node-0 and node-1 work."),
+        (r#"[[], ["node-0"]]"#, "All links are cut."),
+        ("[[]]", "All links are cut."),
+    ];
+    for (groups, expected) in cases {
+        let step = format!(r#"{{"at_ms": 10, "do": "partition", "groups": {groups}}}"#);
+        let text = format!(r#"{{"version": 1, "nodes": 3, "until_ms": 100, "steps": [{step}]}}"#);
+        let mut session = in_laboratory(&Scenario::from_json(&text).expect("the scenario is valid"));
+        run_to(&mut session, 20);
+        assert_eq!(told(&session), [expected]);
+    }
+}
+
+#[test]
+fn a_leader_that_is_alone_is_not_said_to_hear_another_server() {
+    let mut session = PageSession::new(1.0);
+    session.update(Msg::OpenLink("#s=checkquorum_isolated_leader_steps_down&view=laboratory".to_owned()));
+    run_to(&mut session, 1_150);
+    let expected =
+        ["The network splits. node-0 is cut off.", "node-0 steps down. It hears too few: it needs 3 of 5."];
+    assert_eq!(told(&session)[1..3], expected);
 }

@@ -60,9 +60,10 @@ pub(super) fn words(line: &Line, kind: RunKind) -> Words {
 
 fn reason_to_step_down(why: &RoleReason) -> String {
     match why {
+        // `heard` may include voters that have fallen silent since, so it is not how many the leader hears now.
         RoleReason::QuorumLost { heard, needed, missing, .. } => match missing.as_slice().len() {
-            0 => format!("It hears only {heard}, and needs {needed}."),
-            silent => format!("It hears only {heard} of {}, and needs {needed}.", *heard as usize + silent),
+            0 => format!("It hears too few: it needs {needed}."),
+            silent => format!("It hears too few: it needs {needed} of {}.", *heard as usize + silent),
         },
         RoleReason::HigherTerm { from, term, .. } => {
             format!("It hears of the higher term {term} from {from}.")
@@ -109,12 +110,13 @@ fn links(first: &Event, others: &[&Event]) -> Words {
     noted(format!("{} links of {hub} {change}.", all.len()), format!("They lead to {}.", listed(&ends)))
 }
 
-/// Joins the two directions of each link. A real cluster reports them one by one.
+/// Names each link once. A real cluster reports its directions one by one, and two actions of one moment may share it.
 fn paired(directions: impl Iterator<Item = LinkTargets>) -> Vec<LinkTargets> {
     let mut links: Vec<LinkTargets> = Vec::new();
     for direction in directions {
-        match links.iter_mut().find(|link| (link.from, link.to) == (direction.to, direction.from)) {
-            Some(opposite) => opposite.both = true,
+        let ends = [direction.from, direction.to];
+        match links.iter_mut().find(|link| ends.contains(&link.from) && ends.contains(&link.to)) {
+            Some(same) => same.both |= direction.both || same.from != direction.from,
             None => links.push(direction),
         }
     }
@@ -216,9 +218,14 @@ fn restart(node: &str, term: Term, last: Index, snapshot: Index) -> Words {
 }
 
 fn split(groups: &[Vec<Target>]) -> Words {
-    let smaller = match groups {
+    // A scenario may list a group without servers.
+    let groups: Vec<&Vec<Target>> = groups.iter().filter(|group| !group.is_empty()).collect();
+    let smaller = match groups[..] {
         [one, other] if one.len() < other.len() => one,
         [one, other] if other.len() < one.len() => other,
+        // A server in no group is cut off from all others.
+        [] => return plain("All links are cut."),
+        [only] if only.len() == 1 => return plain("All links are cut."),
         // A single group may have all servers, and then nothing is split.
         [all] => return plain(format!("Only the links among {} work.", listed(all))),
         _ => {
