@@ -46,7 +46,8 @@ impl Attempt {
         }
         let mut left = self.steps_to_demonstrate();
         let changes_links = left.iter().any(|step| is_about_links(&step.command));
-        for (_, action) in self.actions_on_page(run.journal())? {
+        let actions = self.actions_on_page(run.journal())?;
+        for (_, action) in actions {
             // Several clicks can make one partition, so only the resulting links count.
             if changes_links && is_about_links(action) {
                 continue;
@@ -56,6 +57,11 @@ impl Attempt {
         }
         let mut world = run.world().clone();
         left.retain(|step| !is_about_links(&step.command) || change_links(&mut world, &step.command));
+        // A page may heal what it has cut. A student who has done both has the links with which it ends.
+        let has_changed_links = actions.iter().any(|(_, action)| is_about_links(action));
+        if has_changed_links && cuts(&world) == cuts(run.world()) {
+            left.retain(|step| !is_about_links(&step.command));
+        }
         Some(left)
     }
 

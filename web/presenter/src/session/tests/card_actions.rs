@@ -328,6 +328,27 @@ fn a_teachers_card_is_done_by_any_action_that_meets_its_condition() {
 }
 
 #[test]
+fn a_teachers_card_that_cuts_a_link_and_heals_it_can_be_done_in_the_picture() {
+    let lesson = r#"{"version": 1, "title": "T", "idea": "I", "scenario": "initial_election", "at_ms": 0,
+        "cards": [{"say": "Cut a link, and heal it.", "when": {"leader": true}}, {"say": "On.", "when": {"for_ms": 50}}],
+        "steps": [{"at_ms": 10, "do": "cut", "from": "node-0", "to": "node-1", "both": true}, {"at_ms": 20, "do": "heal"}],
+        "until_ms": 500,
+        "prediction": {"before": 2, "ask": "Who?", "answer": {"nodes": {"ev": "role", "role": "leader"}}},
+        "tasks": [{"say": "Let node-3 lead.", "when": {"leader": "node-3"}, "hints": ["H"], "until_ms": 1000,
+            "solution": [{"at_ms": 50, "do": "timeout", "node": "node-3"}],
+            "wrong": [[{"at_ms": 250, "do": "timeout", "node": "node-3"}]]}]}"#;
+    let mut session = session();
+    session.update(Msg::OpenFile { name: "lesson.json".to_owned(), text: lesson.to_owned() });
+    assert!(session.course.open().is_some(), "{:?}", session.notice());
+    session.update(CourseMsg::ShowEverything(true));
+    click(&mut session, ClusterMsg::CutBoth(0, 1));
+    assert!(attempt(&session).is_partly_done(session.run().present()));
+    click(&mut session, ClusterMsg::HealAll);
+    assert!(!attempt(&session).is_partly_done(session.run().present()));
+    assert_eq!(watch(&mut session).1, 1, "the run plays on to the next page");
+}
+
+#[test]
 fn undo_and_a_reload_keep_count_of_the_steps_that_are_left() {
     let interruptions: [fn(&mut Tab); 4] = [
         |tab| {
