@@ -22,10 +22,13 @@ pub fn Story() -> impl IntoView {
     let has_scrolled_away = RwSignal::new(false);
     let is_pointed_at = RwSignal::new(false);
     let is_read = move || has_scrolled_away.get_untracked() || is_pointed_at.get_untracked();
-    let first_event = StoredValue::new(None);
+    // The run, and the event with which its list begins.
+    let listed = StoredValue::new((0, None));
     let view = run.view(Refresh::Text, move |session| {
-        let view = story(session, first_event.get_value().filter(|_| is_read()));
-        first_event.set_value(view.lines.iter().find_map(|line| line.event));
+        let (listed_run, first_event) = listed.get_value();
+        let stays = is_read() && listed_run == session.run().id();
+        let view = story(session, first_event.filter(|_| stays));
+        listed.set_value((session.run().id(), view.lines.iter().find_map(|line| line.event)));
         view
     });
 

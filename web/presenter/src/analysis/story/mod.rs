@@ -45,7 +45,7 @@ pub(crate) enum Happening<'a> {
     Single,
 }
 
-/// The entries that a leader is the first to commit.
+/// The entries that a leader commits, without those that were committed before its first commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Commits {
     pub(crate) first: Index,

@@ -48,7 +48,7 @@ fn a_crash_and_a_split_take_seven_lines() {
         "node-4 wins term 2 with 3 votes. It commits entries 7 to 9.",
         "node-3 restarts with 6 entries.",
         "The network splits. node-3 and node-4 are cut off.",
-        "node-4 steps down. It hears too few: it needs 3 of 5.",
+        "node-4 steps down. It no longer hears a majority (3 of 5).",
         "node-2 wins term 3 with 3 votes. It commits entries 10 to 15.",
     ];
     assert_eq!(told(&session), expected);
@@ -213,7 +213,9 @@ fn a_leader_that_is_alone_is_not_said_to_hear_another_server() {
     let mut session = PageSession::new(1.0);
     session.update(Msg::OpenLink("#s=checkquorum_isolated_leader_steps_down&view=laboratory".to_owned()));
     run_to(&mut session, 1_150);
-    let expected =
-        ["The network splits. node-0 is cut off.", "node-0 steps down. It hears too few: it needs 3 of 5."];
+    let expected = [
+        "The network splits. node-0 is cut off.",
+        "node-0 steps down. It no longer hears a majority (3 of 5).",
+    ];
     assert_eq!(told(&session)[1..3], expected);
 }

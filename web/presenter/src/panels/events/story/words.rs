@@ -62,8 +62,8 @@ fn reason_to_step_down(why: &RoleReason) -> String {
     match why {
         // `heard` may include voters that have fallen silent since, so it is not how many the leader hears now.
         RoleReason::QuorumLost { heard, needed, missing, .. } => match missing.as_slice().len() {
-            0 => format!("It hears too few: it needs {needed}."),
-            silent => format!("It hears too few: it needs {needed} of {}.", *heard as usize + silent),
+            0 => format!("It no longer hears a majority."),
+            silent => format!("It no longer hears a majority ({needed} of {}).", *heard as usize + silent),
         },
         RoleReason::HigherTerm { from, term, .. } => {
             format!("It hears of the higher term {term} from {from}.")
