@@ -144,7 +144,7 @@ fn answer_note(answer: &Event) -> String {
     match result {
         Ok(outcome) => format!("{}.", capital(text::outcome(outcome))),
         Err(ClientError::Rejected) => "It is refused, and not done.".to_owned(),
-        Err(ClientError::Unknown) => "You never learn whether it is done.".to_owned(),
+        Err(ClientError::Unknown) => "Your client is not told the outcome.".to_owned(),
     }
 }
 
