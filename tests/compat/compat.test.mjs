@@ -13,6 +13,8 @@ const HARMLESS = [
   "@custom-media",
   // Without these, the page is only less polished.
   ...["@page", "break-after: avoid", "cursor", "forced-color-adjust", "orphans", "overflow-clip-margin", "resize", "scrollbar-width", "text-wrap", "widows"],
+  // It switches off what Safari does not do anyway.
+  "overflow-anchor",
   // These are names of our own or of Leptos, which a web API has too.
   ...["bytes", "first", "messages", "readValue", "restore", "subject", "tag", "writeValue"],
 ];

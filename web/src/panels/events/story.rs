@@ -72,6 +72,8 @@ pub fn Story() -> impl IntoView {
         is_pointed_at.set(false);
     });
 
+    let last_us = move || view.read().lines.last().map_or(0, |line| line.at_us);
+    let time_length = move || moment(Micros(last_us())).len().to_string();
     let lines = move || view.read().lines.clone();
     view! {
         <div
@@ -84,7 +86,9 @@ pub fn Story() -> impl IntoView {
             <Intro/>
             <p class="note" hidden=move || !view.read().has_earlier>"For earlier lines, go back on the timeline."</p>
             <p class="note" hidden=move || !view.read().lines.is_empty()>"There is nothing to tell yet."</p>
-            <ol><For each=lines key=identity let:line><Line view line on_key_moment=follow_again/></For></ol>
+            <ol style=("--time-length", time_length)>
+                <For each=lines key=identity let:line><Line view line on_key_moment=follow_again/></For>
+            </ol>
             <p class="note" hidden=move || !view.read().has_later>"The story goes on."</p>
         </div>
     }
