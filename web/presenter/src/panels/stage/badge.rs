@@ -25,6 +25,8 @@ const CORNER_RADIUS: f64 = 10.0;
 const PADDING: f64 = 5.0;
 /// What a row of words needs beyond their estimated width.
 const WORDS_MARGIN: f64 = 4.0;
+/// How much of the padding long words may take, on both sides together. On a phone, "stepped down" needs it.
+const WORDS_OVERHANG: f64 = 2.0;
 
 /// The sign ≠ as a path, because some fonts put its stroke beside the bars.
 const UNEQUAL_SIGN: &str = "h10m0 4h-10m2.5 3.5l5 -11";
@@ -254,7 +256,7 @@ fn draw_words(words: &str, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 
         let start = Point { x: UNEQUAL_SIGN_START.x - width / 2.0, y: y + UNEQUAL_SIGN_START.y };
         figures.push(Figure::Path("unequal", format!("M{start}{UNEQUAL_SIGN}")));
     } else {
-        figures.push(Figure::line("", words, Point { x: 0.0, y: baseline }, room));
+        figures.push(Figure::line("", words, Point { x: 0.0, y: baseline }, room + WORDS_OVERHANG));
     }
     width
 }

@@ -51,21 +51,26 @@ fn a_winner_has_a_dot_for_each_vote_that_has_arrived() {
     assert_eq!(shown(&session).faces[1].counts[0].count.voters_with(Answer::Late).len(), 1);
 }
 
+/// Returns the words that are drawn in the first badge.
+fn badge_words(session: &PageSession) -> Vec<String> {
+    let scene = shown(session);
+    let badges = badges(&scene, &session.stage().nodes, &WhatIfView::default(), Parts::ALL);
+    let (picture, _) = badges[0].draw(&scene.geometry);
+    let mut lines = Vec::new();
+    for figure in picture.figures {
+        if let Figure::Text { words, .. } = figure {
+            lines.push(words);
+        }
+    }
+    lines
+}
+
 #[test]
 fn the_rows_of_an_old_and_a_new_entry_name_their_terms_even_on_a_phone() {
     let mut session = opened("#lesson=7.4");
     session.update(Msg::StageSize { width: 360.0, height: 228.0 });
-    let scene = shown(&session);
-    let badges = badges(&scene, &session.stage().nodes, &WhatIfView::default(), Parts::ALL);
-    let (picture, _) = badges[0].draw(&scene.geometry);
-    let mut labels = Vec::new();
-    for figure in picture.figures {
-        if let Figure::Text { words, .. } = figure {
-            labels.push(words);
-        }
-    }
-    assert_eq!(labels, ["t2", "t4"]);
-    assert!(scene.faces[0].counts[1].sentence().starts_with("The entry of term 4: 2 of 5"));
+    assert_eq!(badge_words(&session), ["t2", "t4"]);
+    assert!(shown(&session).faces[0].counts[1].sentence().starts_with("The entry of term 4: 2 of 5"));
 }
 
 #[test]
@@ -84,6 +89,13 @@ fn a_leader_shows_the_term_that_made_it_step_down() {
     let session = at_answer(10);
     assert_eq!(tags(&session, 0), ["stepped down", "saw t5 > t1"]);
     assert_eq!(report_sentences(&session)[0], "node-0 gave up its crown: node-4 has term 5.");
+}
+
+#[test]
+fn the_badge_of_a_step_down_is_whole_on_a_short_phone() {
+    let mut session = at_answer(10);
+    session.update(Msg::StageSize { width: 360.0, height: 200.0 });
+    assert_eq!(badge_words(&session), ["stepped down", "saw t5 > t1"]);
 }
 
 #[test]
