@@ -426,7 +426,7 @@ fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> Judgem
         return JudgementView::remark(words);
     }
     if !open.has_demo() && attempt.is_partly_done(session.run().present()) {
-        return JudgementView::remark(tr!("Partly done. Go on, or let the main button do the rest."));
+        return JudgementView::remark(tr!("Partly done. The main button does the rest."));
     }
     let (state, words) = match (attempt.page(), attempt.standing(session.run().present())) {
         (Page::Question, _) => {

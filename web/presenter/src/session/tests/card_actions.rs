@@ -394,6 +394,16 @@ fn a_step_counts_while_the_button_plays_and_after_the_student_has_let_time_pass(
 }
 
 #[test]
+fn a_card_whose_last_step_has_no_control_points_only_to_the_button() {
+    let mut session = at_link("#lesson=0");
+    session.update(CourseMsg::Proceed);
+    watch(&mut session);
+    click(&mut session, ClusterMsg::Crash(0));
+    assert!(!session.course.offers_form());
+    assert_eq!(card(&session).state.words, "Partly done. The main button does the rest.");
+}
+
+#[test]
 fn a_step_that_makes_a_later_one_impossible_changes_the_run() {
     let mut session = opened_at_page("#lesson=9.4", 3);
     click(&mut session, ClusterMsg::Crash(4));
