@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::mem::discriminant;
 
 use mini_raft_core::kv::{KvCommand, Op};
-use mini_raft_core::raft::{Entry, Node, NodeId, RoleName, Switchable, Term};
+use mini_raft_core::raft::{Entry, Fact, Node, NodeId, RoleName, Switchable, Term};
 use mini_raft_core::sim::{EventKind, Machine, Status, World};
 use mini_raft_sim::servers::{has_broken_link, has_lost_disk, reaches, reaches_majority, voting_node, works};
 
@@ -61,7 +61,7 @@ pub enum State {
     OldEntries { leader: NodeId },
     /// The leader's configuration is joint, with this many old and new voters.
     Joint { leader: NodeId, old: usize, new: usize },
-    /// A server has restarted with its log, and has not heard from the leader what is committed.
+    /// A server has restarted with its log under the present leader, and has not heard from it what is committed.
     Recovering { node: NodeId },
     /// A server that the leader reaches lacks committed entries.
     Behind { node: NodeId, leader: NodeId },
@@ -362,16 +362,18 @@ fn is_recovering(analysis: Analysis, leader: &Server, server: &Server) -> bool {
         && known < server.log().last().index.min(leader.commit_index())
         && world.machine(server.id()).is_some_and(|machine| machine.boots() > 1 && machine.wipes() == 0)
         && reaches(world, leader.id(), server.id())
-        && has_log_from_restart(analysis, server.id())
+        && has_just_restarted_with_log(analysis, server.id())
 }
 
-/// Whether the server found entries on its disk, and has had no snapshot since. A new snapshot also ends at the commit
-/// index, but the server has its data.
-fn has_log_from_restart(analysis: Analysis, server: NodeId) -> bool {
-    for event in analysis.past.important.milestones().rev().filter(|event| event.node == Some(server)) {
+/// Whether the server found entries on its disk, and neither a snapshot nor an election has come since. A new snapshot
+/// also ends at the commit index, but the server has its data. After an election, the restart is old news.
+fn has_just_restarted_with_log(analysis: Analysis, server: NodeId) -> bool {
+    for event in analysis.past.important.milestones().rev() {
+        let is_own = event.node == Some(server);
         match event.kind {
-            EventKind::Restart { last, .. } => return last.index.0 > 0,
-            EventKind::Snapshot { .. } => return false,
+            EventKind::Restart { last, .. } if is_own => return last.index.0 > 0,
+            EventKind::Snapshot { .. } if is_own => return false,
+            EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }) => return false,
             _ => {}
         }
     }

@@ -304,6 +304,23 @@ fn a_snapshot_long_after_a_restart_is_not_a_recovery() {
     }
 }
 
+#[test]
+fn a_restart_is_not_told_again_after_an_election() {
+    let mut session = after(0.0);
+    while press(&mut session) != "Send Seoul" {}
+    // The split has come before the old leader could tell a restarted server what is committed.
+    let leader = session.world().leader().expect("the large side has one");
+    let has_no_data = |world: &World| {
+        let mut large_side = servers(world).filter(|server| are_connected(world, leader, server.id()));
+        large_side.any(|server| server.commit_index().0 == 0)
+    };
+    assert!(has_no_data(session.world()));
+    play_until(&mut session, "the data", |session| {
+        assert!(!is_anybody_recovering(session));
+        !has_no_data(session.world())
+    });
+}
+
 fn is_anybody_recovering(session: &PageSession) -> bool {
     session.analysis().states().iter().any(|state| matches!(state, State::Recovering { .. }))
 }
