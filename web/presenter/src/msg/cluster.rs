@@ -16,6 +16,10 @@ pub enum ClusterMsg {
     Pause(u32),
     /// Resumes a paused node.
     Resume(u32),
+    /// Crashes these nodes in one action, which one Undo takes back.
+    SwitchOff(Vec<u32>),
+    /// Restarts or resumes these nodes in one action.
+    SwitchOn(Vec<u32>),
     /// Lets the election timer of a node run out now.
     TimeOut(u32),
     /// In a run by hand, lets a node win an election.

@@ -114,7 +114,7 @@ impl Situation<'_> {
             // A majority must be left without the leader.
             Some(_) if self.voters().count() < SERVERS - 1 => self.switch_all_on(),
             Some(leader) => {
-                let crash = [ClusterMsg::Crash(leader.id().0)];
+                let crash = ClusterMsg::Crash(leader.id().0);
                 offer(t!("The leader wears the crown. What if it fails?"), tr!("Switch it off"), crash)
             }
             None if self.results.awaits_successor() => self.await_leader(t!("Who gets the crown now?")),
@@ -147,7 +147,7 @@ impl Situation<'_> {
             .map(Machine::id);
         let crashes = others.filter(|id| *id != leader.id() && Some(*id) != follower);
         let sentence = t!("What if only the leader and one other are on?");
-        offer(sentence, tr!("Keep two on"), crashes.map(|id| ClusterMsg::Crash(id.0)))
+        offer(sentence, tr!("Keep two on"), ClusterMsg::SwitchOff(crashes.map(|id| id.0).collect()))
     }
 
     /// Offers a write, lets it wait for a while, and then offers to bring a third server back.
@@ -156,11 +156,11 @@ impl Situation<'_> {
         let writes: Vec<&Write> =
             self.results.writes().iter().filter(|write| self.may_commit(write, leader)).collect();
         if writes.iter().any(|write| self.results.is_stalled_by_outage(write, self.world.now())) {
-            let third = self.stopped().find(|machine| !has_lost_disk(self.world, machine));
+            let intact = self.stopped().filter(|machine| !has_lost_disk(self.world, machine));
             offer(
                 t!("No answer yet. What if a server comes back?"),
                 tr!("Switch one on"),
-                third.map(switch_on),
+                switch_on(intact.take(1)),
             )
         } else if writes.iter().any(|write| write.is_awaited) {
             watch(t!("Will the servers answer “done”?"))
@@ -205,7 +205,7 @@ impl Situation<'_> {
         } else if self.leader.is_none() {
             self.await_leader(t!("Wait for the crown."))
         } else {
-            let split = [ClusterMsg::Partition(small_side(self.world))];
+            let split = ClusterMsg::Partition(small_side(self.world));
             offer(t!("What if the network splits in two?"), tr!("Split it"), split)
         }
     }
@@ -252,7 +252,7 @@ impl Situation<'_> {
         }
         let city = next_city(self.world);
         let op = Op::Set { key: "city".into(), value: city.into() };
-        offer(sentence, tr!("Send {city}"), [ClusterMsg::Request { op, to: Some(leader.0), once: false }])
+        offer(sentence, tr!("Send {city}"), ClusterMsg::Request { op, to: Some(leader.0), once: false })
     }
 
     /// Whether a new request would have to wait, or the last one may be answered soon.
@@ -264,7 +264,7 @@ impl Situation<'_> {
     }
 
     fn switch_all_on(&self) -> Step {
-        offer(t!("Next, we need more servers."), tr!("Switch all on"), self.stopped().map(switch_on))
+        offer(t!("Next, we need more servers."), tr!("Switch all on"), switch_on(self.stopped()))
     }
 
     fn stopped(&self) -> impl Iterator<Item = &Machine> {
@@ -277,16 +277,15 @@ impl Situation<'_> {
     }
 }
 
-fn switch_on(machine: &Machine) -> ClusterMsg {
-    let node = machine.id().0;
-    if machine.status() == Status::Paused { ClusterMsg::Resume(node) } else { ClusterMsg::Restart(node) }
+fn switch_on<'a>(machines: impl Iterator<Item = &'a Machine>) -> ClusterMsg {
+    ClusterMsg::SwitchOn(machines.map(|machine| machine.id().0).collect())
 }
 
 fn end_loss() -> Step {
     let no_loss = ClusterMsg::Network(NetworkUpdate { loss: Some(0.0), ..NetworkUpdate::default() });
     // Translators: "Loss" is the name of a slider.
     let name = tr!("Set Loss to 0");
-    Step { is_quiet: true, ..offer(t!("Links lose every message."), name, [no_loss]) }
+    Step { is_quiet: true, ..offer(t!("Links lose every message."), name, no_loss) }
 }
 
 fn heal_first() -> Step {
@@ -294,11 +293,12 @@ fn heal_first() -> Step {
 }
 
 fn heal(sentence: &'static str) -> Step {
-    offer(sentence, tr!("Heal the links"), [ClusterMsg::HealAll])
+    offer(sentence, tr!("Heal the links"), ClusterMsg::HealAll)
 }
 
-fn offer(sentence: &'static str, name: String, actions: impl IntoIterator<Item = ClusterMsg>) -> Step {
-    Step { button: Some((name, actions.into_iter().map(Msg::Cluster).collect())), ..watch(sentence) }
+/// A button does a single action, so that one Undo takes back one press.
+fn offer(sentence: &'static str, name: String, action: ClusterMsg) -> Step {
+    Step { button: Some((name, vec![Msg::Cluster(action)])), ..watch(sentence) }
 }
 
 fn watch(sentence: &str) -> Step {

@@ -4,7 +4,7 @@ use mini_raft_core::kv::{ClientId, Op};
 use mini_raft_core::raft::{Answer, Input, MembershipChange, NodeId, ProposalId, Refusal};
 use mini_raft_core::scenario::limits;
 use mini_raft_core::sim::command::{LinkTargets, MessageFilter, NetworkChange, TimerMove};
-use mini_raft_core::sim::{Command, Target, World};
+use mini_raft_core::sim::{Command, Status, Target, World};
 use mini_raft_core::time::Micros;
 use mini_raft_sim::servers;
 use mini_raft_sim::servers::running;
@@ -20,6 +20,10 @@ pub(in crate::session) fn commands(msg: &ClusterMsg, world: &World) -> Vec<Comma
         ClusterMsg::Restart(node) => vec![Command::Restart { node: target(node) }],
         ClusterMsg::Pause(node) => vec![Command::Pause { node: target(node) }],
         ClusterMsg::Resume(node) => vec![Command::Resume { node: target(node) }],
+        ClusterMsg::SwitchOff(ref nodes) => {
+            nodes.iter().map(|node| Command::Crash { node: target(*node) }).collect()
+        }
+        ClusterMsg::SwitchOn(ref nodes) => nodes.iter().map(|node| switch_on(*node, world)).collect(),
         ClusterMsg::TimeOut(node) | ClusterMsg::Elect(node) | ClusterMsg::Heartbeat(node) => {
             vec![Command::Timeout { node: target(node) }]
         }
@@ -146,6 +150,12 @@ pub(super) fn beyond_limits(msg: &ClusterMsg) -> Option<String> {
 
 fn target(node: u32) -> Target {
     Target::Node(NodeId(node))
+}
+
+fn switch_on(node: u32, world: &World) -> Command {
+    let is_paused = world.machine(NodeId(node)).is_some_and(|machine| machine.status() == Status::Paused);
+    let node = target(node);
+    if is_paused { Command::Resume { node } } else { Command::Restart { node } }
 }
 
 fn others(world: &World, node: u32) -> impl Iterator<Item = Target> {

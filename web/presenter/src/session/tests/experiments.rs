@@ -103,7 +103,12 @@ impl Visitor<'_> {
     /// Does something, and checks what that has ticked off.
     fn update(&mut self, msg: Msg) {
         let world = self.session.world();
-        if let Msg::Cluster(ClusterMsg::Crash(node)) = msg {
+        let crashing = match &msg {
+            Msg::Cluster(ClusterMsg::Crash(node)) => vec![*node],
+            Msg::Cluster(ClusterMsg::SwitchOff(nodes)) => nodes.clone(),
+            _ => Vec::new(),
+        };
+        for node in crashing {
             let leads = servers(world).any(|it| it.id().0 == node && it.role() == RoleName::Leader);
             self.crashed_leaders.extend(leads.then_some(NodeId(node)));
         }
@@ -264,6 +269,24 @@ fn the_button_alone_shows_each_result_in_turn() {
         assert_eq!(card(&session).step.sentence, "Rome never had a majority, and nothing committed is lost.");
         session.update(ClusterMsg::Crash(0));
         assert!(card(&session).success.is_some_and(|words| words.starts_with(table[4].1)), "case {case}");
+    }
+}
+
+#[test]
+fn one_undo_takes_back_one_press() {
+    let statuses = |session: &PageSession| -> Vec<Status> {
+        session.world().machines().iter().map(Machine::status).collect()
+    };
+    for (earlier, name) in [("Send Oslo", "Keep two on"), ("Switch one on", "Switch all on")] {
+        let mut session = after(0.0);
+        while press(&mut session) != earlier {}
+        play_until(&mut session, name, |it| card(it).step.button.is_some());
+        let before = statuses(&session);
+        assert_eq!(press(&mut session), name);
+        let changed = statuses(&session).into_iter().zip(&before).filter(|(new, old)| new != *old);
+        assert_eq!(changed.count(), 2, "{name}");
+        act(&mut session, BranchMsg::Undo);
+        assert_eq!(statuses(&session), before, "{name}");
     }
 }
 

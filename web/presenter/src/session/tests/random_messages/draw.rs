@@ -162,8 +162,10 @@ impl Draw<'_> {
             [(node, MemberChange::Remove), (node, MemberChange::Learn), (count.min(8), MemberChange::Add)];
         let ops = [Op::Set { key: "city".into(), value: "Oslo".into() }, Op::Get { key: "city".into() }];
         one_of! { self;
-            8 * Crash(_) => Crash(node),
-            5 * Restart(_) => Restart(node),
+            7 * Crash(_) => Crash(node),
+            1 * SwitchOff(_) => SwitchOff(vec![node, to]),
+            4 * Restart(_) => Restart(node),
+            1 * SwitchOn(_) => SwitchOn(vec![node, to]),
             1 * Pause(_) => Pause(node),
             1 * Resume(_) => Resume(node),
             2 * TimeOut(_) => TimeOut(node),
