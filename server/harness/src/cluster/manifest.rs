@@ -11,7 +11,7 @@ use mini_raft_cli::file_text::{decode, from_json};
 use mini_raft_cli::process::OsProcess;
 use mini_raft_cli::shell::shell_word;
 use mini_raft_node::client::{NodeUrl, ReportedPeer, Token};
-use mini_raft_node::storage::holder_of;
+use mini_raft_node::storage::{has_unnamed_holder, holder_of};
 use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
 
@@ -82,15 +82,18 @@ impl ManifestNode {
     ///
     /// The record alone cannot be trusted: in a copied directory, it names a process of the original. If nobody holds
     /// the lock, a recorded process that runs is kept only if it may be just starting or ending: its port is closed,
-    /// and the lock file does not name it.
+    /// and the lock file does not name it. On a full disk, the lock file names nobody, so the record is all there is.
     fn find_process(&mut self, dir: &Path) {
         let mut has_had_lock = false;
-        let holder = holder_of(&dir.join(&self.id), |pid| {
+        let data = dir.join(&self.id);
+        let holder = holder_of(&data, |pid| {
             has_had_lock = self.pid() == Some(pid);
             OsProcess::of_pid(pid).ok().filter(OsProcess::is_running)
         });
-        if holder.is_some() || has_had_lock || (self.is_running() && self.is_port_open()) {
+        if holder.is_some() || has_had_lock {
             self.process = holder;
+        } else if self.is_running() && self.is_port_open() && !has_unnamed_holder(&data) {
+            self.process = None;
         }
     }
 

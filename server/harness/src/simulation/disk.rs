@@ -17,6 +17,9 @@ use mini_raft_protocol::rng::Rng;
 
 use self::sectors::{coin, put, put_some_sectors};
 
+/// The error code of a bad sector: `ERROR_CRC` on Windows, and `EIO` elsewhere.
+pub const BAD_SECTOR: i32 = if cfg!(windows) { 23 } else { 5 };
+
 /// What a power failure takes away of the data that was not synced.
 #[derive(Clone, Copy, Debug)]
 pub enum Loss {
@@ -73,8 +76,8 @@ struct DiskState {
     directory_syncs_left: Option<usize>,
     /// How many operations are still done, once the previous snapshot is removed, before the process dies.
     operations_after_making_room: Option<usize>,
-    /// The files that the disk cannot read, by their numbers in `nodes`.
-    unreadable: Vec<usize>,
+    /// The files that the disk cannot read, by their numbers in `nodes`, each with the system's error code.
+    unreadable: BTreeMap<usize, i32>,
     dead: bool,
     full: bool,
     /// Whether bytes need new space when they are overwritten.
@@ -286,9 +289,14 @@ impl MemoryDisk {
 
     /// Lets every read of this file fail, as with a bad sector.
     pub fn make_unreadable(&self, path: &str) {
+        self.fail_reads(path, BAD_SECTOR);
+    }
+
+    /// Lets every read of this file fail with this error code of the system.
+    pub fn fail_reads(&self, path: &str, code: i32) {
         let mut state = self.state();
         let id = state.find(path).expect("the file is there");
-        state.unreadable.push(id);
+        state.unreadable.insert(id, code);
     }
 
     /// Removes a file, or a directory with everything in it, without the knowledge of the storage that uses it.

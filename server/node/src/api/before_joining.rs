@@ -17,6 +17,7 @@ use super::problem::Problem;
 use super::proxied::{HiddenAttempts, ProxyDetector};
 use super::serve::HEADER_BYTES_MAX;
 use super::{client_auth, fast_path, metrics};
+use crate::client::WAITS_TO_JOIN;
 use crate::platform::Listener;
 use crate::settings::{ClientToken, NodeSettings, NodeTls, PeerUrl};
 
@@ -24,7 +25,6 @@ use crate::settings::{ClientToken, NodeSettings, NodeTls, PeerUrl};
 const DELAY: Duration = Duration::from_secs(2);
 const CONNECTIONS_MAX: usize = 16;
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(3);
-const REASON: &str = "this node waits for the cluster that it is to join: its log says why";
 
 /// Serves until the future is dropped.
 pub(crate) async fn serve_before_joining(listener: &mut Listener, settings: &NodeSettings) -> Infallible {
@@ -65,11 +65,11 @@ fn answer(
         // An answer could pass for one of the member whose address this node takes over.
         (path, _) if path.starts_with("/raft/") => return Err("this node has no peers yet"),
         ("/livez", _) => "ok\n".into_response(),
-        ("/readyz", _) => (unavailable, format!("not ready: {REASON}\n")).into_response(),
+        ("/readyz", _) => (unavailable, format!("not ready: {WAITS_TO_JOIN}\n")).into_response(),
         (_, Some(refusal)) => refusal,
         ("/metrics", None) => metrics::before_joining(tls, request.headers()),
         _ => {
-            let problem = Problem::not_applied(unavailable, "starting", REASON).retry_after_ms(200);
+            let problem = Problem::not_applied(unavailable, "starting", WAITS_TO_JOIN).retry_after_ms(200);
             HiddenAttempts::of(request, detector).correct(problem.into_response())
         }
     };

@@ -32,6 +32,7 @@ pub use crate::platform::tls::Authorities;
 pub use backup::BackupFailure;
 pub use http::{Http, Reply};
 pub(crate) use http::{NOBODY_THERE, NODE_URL, connections, innermost, is_refused};
+pub(crate) use problem::WAITS_TO_JOIN;
 pub use problem::{ReportedEffect, ReportedProblem};
 pub use request::{ApiRequest, Repeat};
 pub use retry::{CallFailure, REPEAT_SPAN};

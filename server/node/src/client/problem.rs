@@ -6,6 +6,10 @@ use serde::{Deserialize, Serialize};
 use super::http::Reply;
 use super::url::NodeUrl;
 
+/// What a node with an empty directory answers until a leader lets it join. Only these words tell it from other nodes
+/// that are starting, so they must not change.
+pub(crate) const WAITS_TO_JOIN: &str = "this node waits for the cluster that it is to join: its log says why";
+
 /// An answer that is an error: `application/problem+json` (RFC 9457) with the fields of this project.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ReportedProblem {

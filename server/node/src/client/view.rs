@@ -13,7 +13,7 @@ use hyper::StatusCode;
 use serde::de::DeserializeOwned;
 
 use super::http::{Http, NoResponse};
-use super::problem::ReportedProblem;
+use super::problem::{ReportedProblem, WAITS_TO_JOIN};
 use super::request::ApiRequest;
 use super::status::{NodeStatus, ReportedLoading, ReportedPeer};
 use super::url::NodeUrl;
@@ -36,6 +36,8 @@ pub struct ClusterView {
     given: Vec<NodeUrl>,
     /// The URLs of `nodes` at which a process runs that is not part of this cluster.
     taken: Vec<NodeUrl>,
+    /// The URLs at which a node with an empty directory waits to join, and so has no status yet.
+    waiting_to_join: Vec<NodeUrl>,
     /// Says which nodes answer at a given URL, but not at the address that the cluster has for them.
     misplaced: Vec<String>,
     /// Whether a node asks clients for a token, for those whose status does not say.
@@ -113,6 +115,10 @@ impl ClusterView {
                     Err(why)
                 }
                 Err(NoStatus::Failed(why)) => Err(why),
+                Err(NoStatus::WaitsToJoin(why)) => {
+                    self.waiting_to_join.push(url.clone());
+                    Err(why)
+                }
                 Err(refusal) => {
                     if matches!(refusal, NoStatus::Unauthorized(_)) {
                         self.asks_for_token.insert(id.clone(), true);
@@ -277,6 +283,9 @@ enum NoStatus {
     /// This client does not trust its certificate.
     #[error("{0}")]
     Mistrusted(String),
+    /// Its directory is empty, and no leader has let it join yet.
+    #[error("{0}")]
+    WaitsToJoin(String),
     #[error("{0}")]
     Failed(String),
 }
@@ -301,7 +310,11 @@ async fn ask<T: DeserializeOwned>(
     }
     if !reply.status.is_success() {
         let problem = ReportedProblem::of(&reply);
-        return Err(NoStatus::Failed(format!("{node} does not report its status: {}", problem.text())));
+        let why = format!("{node} does not report its status: {}", problem.text());
+        if problem.detail.contains(WAITS_TO_JOIN) {
+            return Err(NoStatus::WaitsToJoin(why));
+        }
+        return Err(NoStatus::Failed(why));
     }
     serde_json::from_slice(&reply.body).map_err(|error| {
         NoStatus::Failed(format!("the program that answers at {node} is not a mini-raft node: {error}"))

@@ -3,10 +3,15 @@
 use std::fs::{File, TryLockError};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
+use std::thread;
+use std::time::Duration;
 
 use super::error::{FileError, ProblemKind, StorageProblem, UnusableDirectory, WriteError};
 use super::read_directory::LOCK;
 use crate::platform::os;
+
+/// How long a node waits before it tries a lock again. [`has_unnamed_holder`] holds a free lock for an instant.
+const RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// The exclusive right to use a data directory, held until this value is dropped.
 #[derive(Debug)]
@@ -21,7 +26,13 @@ impl Lock {
         let mut options = os::private_file();
         options.read(true).write(true).create(true).truncate(false);
         let mut file = options.open(&path).map_err(FileError::at(&path, "opening"))?;
-        match file.try_lock() {
+        let mut locked = file.try_lock();
+        if matches!(locked, Err(TryLockError::WouldBlock)) {
+            #[expect(clippy::disallowed_methods, reason = "to wait for the lock could take for ever")]
+            thread::sleep(RETRY_DELAY);
+            locked = file.try_lock();
+        }
+        match locked {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => return Err(in_use(dir, &file).into()),
             Err(TryLockError::Error(source)) => {
@@ -81,7 +92,17 @@ pub fn holder_of<P>(dir: &Path, find: impl FnOnce(u32) -> Option<P>) -> Option<P
     // nothing: a copy of the directory has it too.
     let pid = io::read_to_string(&file).ok()?.trim().parse().ok()?;
     let process = find(pid)?;
-    matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)).then_some(process)
+    is_held(&file).then_some(process)
+}
+
+/// Whether a process uses a data directory, but found no room for its pid.
+pub fn has_unnamed_holder(dir: &Path) -> bool {
+    let Ok(file) = File::open(dir.join(LOCK)) else { return false };
+    file.metadata().is_ok_and(|metadata| metadata.len() == 0) && is_held(&file)
+}
+
+fn is_held(lock: &File) -> bool {
+    matches!(lock.try_lock_shared(), Err(TryLockError::WouldBlock))
 }
 
 /// The problem with a directory whose lock file another process holds.

@@ -93,7 +93,7 @@ pub use files::{FileHandle, FileReader, Files, RealFiles};
 pub use identity::Lineage;
 pub use inspection::{Inspection, SegmentSummary, SnapshotSummary};
 pub(crate) use lock::ReadLock;
-pub use lock::{Presence, holder_of};
+pub use lock::{Presence, has_unnamed_holder, holder_of};
 pub use recovery::refuse_occupied;
 pub(crate) use recovery::{
     DirectoryContents, make_recovered, make_recovered_at, read_contents, refuse_unfinished,
@@ -313,27 +313,27 @@ impl Storage {
     }
 
     /// Makes room on a full disk: removes the previous snapshot, and the segments that the newest one covers. Returns
-    /// whether it may have freed anything. Does nothing unless the snapshot that the log names is whole on the disk.
+    /// whether it has removed a file. Does nothing unless the snapshot that the log names is whole on the disk.
     ///
     /// A crash after any step is harmless, because a start needs none of these files.
     pub fn give_up_fallback(&mut self) -> Result<bool, WriteError> {
         self.unless_failed(|storage| {
-            let has_fallback = storage.previous != storage.snapshot;
-            if has_fallback {
+            let mut has_removed = false;
+            if storage.previous != storage.snapshot {
                 if !storage.is_newest_snapshot_whole() {
                     return Ok(false);
                 }
                 // This file goes first, because the segments can go only after `state.json` has found room.
-                snapshot::remove_previous(&*storage.files)?;
+                has_removed = snapshot::remove_previous(&*storage.files)?;
                 storage.previous = storage.snapshot;
             }
             if !storage.wal.has_segments_up_to(storage.covered()) {
-                return Ok(has_fallback);
+                return Ok(has_removed);
             }
             match storage.catch_up() {
                 Ok(()) => Ok(true),
-                // Another program has taken the room. A later call or `tidy` removes the segments.
-                Err(WriteError::Full { .. }) => Ok(has_fallback),
+                // There is no room for `state.json`. A later call or `tidy` removes the segments.
+                Err(WriteError::Full { .. }) => Ok(has_removed),
                 Err(failed) => Err(failed),
             }
         })

@@ -1,6 +1,6 @@
 //! Reads a data directory and finds all problems with it, without changing anything.
 
-use std::io::{self, ErrorKind};
+use std::io;
 use std::sync::Arc;
 
 use mini_raft_protocol::{EntryId, Persistent, Snapshot};
@@ -20,6 +20,7 @@ use super::snapshot::{PREVIOUS, SNAPSHOT, SNAPSHOT_DRAFT, decode};
 use super::snapshot_data::{self, DataUse};
 use super::snapshot_draft::OWN_DRAFT;
 use super::state::{STATE, STATE_DRAFT, StateFile};
+use crate::platform::os;
 use crate::recovered_name;
 
 pub(super) const LOG: &str = "log";
@@ -296,7 +297,7 @@ impl Reading {
 impl SnapshotFile {
     /// Reads and checks the file with this name; `None` if there is none.
     ///
-    /// A file that the disk cannot read is damaged: that is how a bad sector shows, or a file system with checksums.
+    /// A file that the disk cannot read is damaged. Any other error may pass, and says nothing about the file.
     fn read(
         files: &dyn Files,
         name: &'static str,
@@ -304,7 +305,7 @@ impl SnapshotFile {
         state: Option<&StateFile>,
     ) -> io::Result<Option<SnapshotFile>> {
         match SnapshotFile::read_or_fail(files, name, use_of_data, state) {
-            Err(error) if !is_fault_of_process(&error) => {
+            Err(error) if os::is_damage(&error) => {
                 let found = format!("\"{error}\"");
                 let path = path_of(files, name);
                 let problem =
@@ -338,11 +339,6 @@ impl SnapshotFile {
         let data_bytes = content.as_ref().map_or(0, |(_, snapshot)| snapshot.data.len() as u64);
         Ok(Some(SnapshotFile { name, bytes: whole.len() as u64, data_bytes, content }))
     }
-}
-
-/// Whether an error says that this process lacks a right or memory, and so says nothing about the file's content.
-fn is_fault_of_process(error: &io::Error) -> bool {
-    matches!(error.kind(), ErrorKind::PermissionDenied | ErrorKind::OutOfMemory)
 }
 
 /// How the log would name the snapshot in `snapshot.json`; `None` unless a start could read that file, and use it.

@@ -80,14 +80,13 @@ pub(super) fn decode(bytes: &[u8]) -> Result<Arc<Snapshot>, Corruption> {
     }))
 }
 
-/// Removes `snapshot.previous.json`, if it exists. The removal need not be durable: the file does no harm if a power
-/// failure brings it back.
-pub(super) fn remove_previous(files: &dyn Files) -> Result<(), WriteError> {
+/// Removes `snapshot.previous.json`, and returns whether it existed. The removal need not be durable: the file does no
+/// harm if a power failure brings it back.
+pub(super) fn remove_previous(files: &dyn Files) -> Result<bool, WriteError> {
     match files.remove(PREVIOUS) {
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
-        removed => {
-            removed.map_err(|error| FileError::with(files, PREVIOUS, "removing")(error).full_or_fatal())
-        }
+        Ok(()) => Ok(true),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(false),
+        Err(error) => Err(FileError::with(files, PREVIOUS, "removing")(error).full_or_fatal()),
     }
 }
 

@@ -354,6 +354,7 @@ mod tests {
             (vec![lost(0, 0), lost(1, 9), lost(2, 0)], LostMajority::DataLeft),
             (vec![joint, leaderless(1, 9, ""), leaderless(2, 9, ""), lost(3, 0)], LostMajority::DataLeft),
             (vec![silent(0), lost(1, 0), lost(2, 0)], LostMajority::Unproven),
+            (vec![leaderless(0, 9, ""), lost(1, 0), lost(2, 0), silent(3)], LostMajority::Unproven),
             (vec![loading, lost(1, 0), lost(2, 0)], LostMajority::Unproven),
             (vec![lost(1, 0), lost(2, 0)], LostMajority::Unproven),
         ] {

@@ -6,7 +6,7 @@ use mini_raft_core::raft::{Configuration, EntryId, HardState, Index, NodeId, Sna
 use mini_raft_node::storage::{Acknowledged, ProblemKind, Storage, UnusableDirectory};
 
 use super::workload::{command, no_write, open};
-use mini_raft_harness::simulation::disk::{Loss, MemoryDisk};
+use mini_raft_harness::simulation::disk::{BAD_SECTOR, Loss, MemoryDisk};
 
 const LOG: &str = "log/0000000000000001.log";
 
@@ -167,11 +167,15 @@ fn the_older_snapshot_and_the_log_stand_in_for_a_damaged_one() {
 
 /// A storage with the snapshots of the entries 10 and 20, and a log of many segments up to entry 22.
 fn with_two_snapshots() -> (MemoryDisk, Storage) {
+    with_snapshots_of(&[10, 20])
+}
+
+fn with_snapshots_of(indexes: &[u64]) -> (MemoryDisk, Storage) {
     let disk = MemoryDisk::new();
     let (mut storage, _) = open(&disk).expect("the disk is new");
     for index in 1..=22 {
         storage.write(&[command(7, index, &[1; 1000])]).expect("it is written");
-        if index % 10 == 0 {
+        if indexes.contains(&index) {
             storage.write(&[snapshot(7, index)]).expect("it is written");
         }
     }
@@ -205,6 +209,20 @@ fn making_room_leaves_the_newest_snapshot_and_the_log_since_then() {
     assert_eq!(indexes(&disk).0, Some(20), "the next snapshot has a fallback again");
 }
 
+/// There is no previous snapshot to remove, and the segments can go only after `state.json` is written.
+#[test]
+fn with_one_snapshot_a_full_disk_reports_that_no_room_was_made() {
+    let (disk, mut storage) = with_snapshots_of(&[20]);
+    let before = disk.paths();
+    let segments_before = segments(&disk);
+    disk.set_full(true);
+    assert!(!storage.give_up_fallback().expect("a full disk is no failure"));
+    assert_eq!(disk.paths(), before);
+    disk.make_room();
+    assert!(storage.give_up_fallback().expect("it is written"));
+    assert!(segments(&disk) < segments_before);
+}
+
 /// The fallback is then the only copy of the data.
 #[test]
 fn no_room_is_made_unless_the_newest_snapshot_is_whole() {
@@ -232,7 +250,8 @@ fn no_room_is_made_unless_the_newest_snapshot_is_whole() {
 /// A snapshot that the disk cannot read is reported as damaged, and is refused only if it is needed.
 #[test]
 fn an_unreadable_snapshot_is_damaged_and_not_absent() {
-    let names_error = |text: &str, file: &str| text.contains(file) && text.contains("a sector is bad");
+    let error = std::io::Error::from_raw_os_error(BAD_SECTOR).to_string();
+    let names_error = |text: &str, file: &str| text.contains(file) && text.contains(&error);
     let (disk, _) = with_two_snapshots();
     disk.make_unreadable("snapshot.previous.json");
     let (snapshot_index, entries, notes) = indexes(&disk);
@@ -249,6 +268,24 @@ fn an_unreadable_snapshot_is_damaged_and_not_absent() {
     disk.make_unreadable("snapshot.json");
     assert_eq!(indexes(&disk).0, Some(10));
     assert!(disk.paths().contains(&"snapshot.damaged.json".to_owned()));
+}
+
+/// The file may be whole, so it must not be moved aside.
+#[test]
+#[cfg(unix)]
+fn a_read_error_that_may_pass_stops_the_start() {
+    use rustix::io::Errno;
+
+    for error in [Errno::MFILE, Errno::NFILE, Errno::STALE, Errno::TIMEDOUT, Errno::INTR, Errno::ACCESS] {
+        for file in ["snapshot.json", "snapshot.previous.json"] {
+            let (disk, _) = with_two_snapshots();
+            disk.fail_reads(file, error.raw_os_error());
+            let before = disk.paths();
+            let refusal = refused(&disk).to_string();
+            assert!(refusal.contains(file) && refusal.contains(&error.to_string()), "{refusal}");
+            assert_eq!(disk.paths(), before, "{error}");
+        }
+    }
 }
 
 /// A damaged snapshot from a leader is refused, because no log leads to its state.

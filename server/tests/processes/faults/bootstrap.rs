@@ -23,6 +23,16 @@ fn voters(test: &TestCluster, id: &str) -> Vec<String> {
     test.until(id, "the end of the bootstrap", |status| status.loading.is_none()).voters
 }
 
+/// Waits until `status` at the URLs of these nodes gives this advice.
+fn until_advised(test: &TestCluster, ids: &[&str], expected: LostMajority) {
+    let urls: Vec<String> = ids.iter().map(|id| test.url(id).to_string()).collect();
+    until(&format!("the advice for {expected:?}"), || {
+        let status = test.run(&["status", "--url", &urls.join(",")]);
+        let words: Vec<String> = stdout(&status).split_whitespace().map(str::to_owned).collect();
+        words.join(" ").contains(expected.advice())
+    });
+}
+
 /// Makes node-0 a cluster of one with a key, and ends it.
 fn write_alone(test: &TestCluster) {
     start(test, "node-0", 1, &[]);
@@ -121,16 +131,33 @@ fn status_tells_a_new_cluster_that_can_elect_nobody_how_to_begin_again() {
         test.wipe(id);
         start(&test, id, 3, &["--new-cluster"]);
     }
-    until("the advice", || {
-        let status = test.run(&["status", "--url", test.url("node-0").as_str()]);
-        let words: Vec<String> = stdout(&status).split_whitespace().map(str::to_owned).collect();
-        words.join(" ").contains(LostMajority::NoData.advice())
-    });
+    until_advised(&test, &["node-0"], LostMajority::NoData);
 
     test.kill_together(&test.ids());
     test.ids().iter().for_each(|id| test.wipe(id));
     test.ids().iter().for_each(|id| start(&test, id, 3, &["--new-cluster"]));
     test.put("city", "Oslo");
+}
+
+#[test]
+fn voters_that_wait_to_join_are_lost_but_a_silent_url_leaves_that_unproven() {
+    let test = TestCluster::unstarted(4);
+    for id in ["node-0", "node-1", "node-2"] {
+        start(&test, id, 3, &["--new-cluster"]);
+    }
+    test.until("node-0", "a committed entry", |status| status.commit_index > 0);
+    test.kill_together(&["node-1", "node-2"]);
+    test.until("node-0", "the loss of the leader", |status| status.leader.is_none());
+    for id in ["node-1", "node-2"] {
+        test.wipe(id);
+        test.spawn_with(
+            id,
+            &["--advertise-url", test.url(id).as_str(), "--join", test.url("node-0").as_str()],
+        );
+    }
+    until_advised(&test, &["node-0", "node-1", "node-2"], LostMajority::DataLeft);
+    // For all that node-0 knows, node-3 became a voter while node-0 was down.
+    until_advised(&test, &["node-0", "node-3"], LostMajority::Unproven);
 }
 
 #[test]

@@ -13,7 +13,7 @@ use rustix::process::Signal;
 
 use super::disks::{alone, inject, large};
 use super::namespaces::run_inside;
-use crate::fixture::{BlockOn, TestCluster, copy_dir, eventually, problem, put_once, until};
+use crate::fixture::{BlockOn, TestCluster, copy_dir, eventually, problem, put_once, stdout, until};
 
 /// Writes large values to the node until it refuses one for lack of space. Adds the acknowledged ones to
 /// `acknowledged`.
@@ -276,6 +276,27 @@ fn a_node_starts_again_on_a_full_disk() {
         disk.fill();
         test.spawn_command("node-0", &mut node);
         assert_eq!(test.get("city").as_deref(), Some("Oslo"));
+    });
+}
+
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "only Linux has namespaces")]
+fn status_and_stop_find_a_node_that_had_no_room_for_its_pid() {
+    run_inside(&["mount", "-t", "tmpfs", "tmpfs", env!("CARGO_TARGET_TMPDIR")], || {
+        let test = TestCluster::start(1, &[]);
+        test.done(&["stop"]);
+        let data = test.data("node-0");
+        copy_dir(&data, &test.path("copy"));
+        let disk = Mounted::at(&data, "16m");
+        copy_dir(&test.path("copy"), &data);
+        disk.fill();
+        test.done(&["start", "--timeout", "60"]);
+        assert_eq!(fs::read(data.join("LOCK")).expect("a file"), b"");
+
+        let status = stdout(&test.run(&["status"]));
+        assert!(status.contains("node-0 leads"), "{status}");
+        let stopped = test.done(&["stop"]);
+        assert!(stopped.contains("stopped: node-0"), "{stopped}");
     });
 }
 

@@ -23,8 +23,8 @@ impl Files for MemoryDisk {
 
     fn read(&self, name: &str) -> io::Result<Option<Vec<u8>>> {
         let state = self.state();
-        if state.find(name).is_some_and(|id| state.unreadable.contains(&id)) {
-            return Err(io::Error::other("a sector is bad"));
+        if let Some(code) = state.find(name).and_then(|id| state.unreadable.get(&id)) {
+            return Err(io::Error::from_raw_os_error(*code));
         }
         Ok(state.find(name).and_then(|id| match &state.nodes[id] {
             Inode::File { now, .. } => Some(now.clone()),

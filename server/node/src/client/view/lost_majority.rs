@@ -4,12 +4,12 @@
 //! does a restart or `members --add`.
 
 use super::ClusterView;
-use crate::client::NodeStatus;
+use crate::client::{NodeStatus, NodeUrl};
 
 /// What is left of a cluster in which half of the voters have lost their disks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LostMajority {
-    /// A node has a log.
+    /// All nodes answer, and one has a log. Its voters may still be out of date.
     DataLeft,
     /// All nodes answer, and none has a log.
     NoData,
@@ -22,10 +22,12 @@ impl LostMajority {
     pub fn advice(self) -> &'static str {
         match self {
             LostMajority::DataLeft => {
-                "so many nodes have lost their disks that the others are not a majority, and nobody can be elected \
-                 any more. Do not empty any data directory. Stop all nodes, and let `mini-raft recover` make a new \
-                 cluster from the directory of a survivor, as docs/operations.md says under \"If a majority of the \
-                 disks is lost\". That loses the writes which only the lost disks held"
+                "so many nodes have lost their disks that the others are not a majority. Unless the cluster has \
+                 voters that these nodes do not know, nobody can be elected any more. Do not empty any data \
+                 directory. First start every node that still has its disk, and ask again. If nobody leads even \
+                 then, stop all nodes, and let `mini-raft recover` make a new cluster from the directory of a \
+                 survivor, as docs/operations.md says under \"If a majority of the disks is lost\". That loses \
+                 every write which that survivor lacks"
             }
             LostMajority::NoData => {
                 "so many nodes have lost their disks that the others are not a majority, and nobody can be elected \
@@ -61,29 +63,41 @@ impl ClusterView {
         {
             return None;
         }
-        if is_survivor(source) {
-            return Some(LostMajority::DataLeft);
-        }
         let asked = self.nodes.iter().map(|answer| answer.node.id.as_str());
-        if !asked.chain(source.members()).all(|id| self.has_reported_its_log(id)) {
+        let are_all_known = asked.chain(source.members()).all(|id| self.has_reported_its_log(id));
+        if !are_all_known || !self.given.iter().all(|url| self.is_accounted_for(url)) {
             return Some(LostMajority::Unproven);
         }
         let has_data = self.answers().any(|status| status.last_index > 0);
         Some(if has_data { LostMajority::DataLeft } else { LostMajority::NoData })
     }
 
-    /// A node that is joining does not count: a leader has made it a learner, which these voters may not show yet.
     fn have_half_lost_their_disks(&self, voters: &[String]) -> bool {
-        let lost = self
-            .answers()
-            .filter(|status| status.forgetful && !status.joining && voters.contains(&status.id))
-            .count();
+        let lost = voters.iter().filter(|id| self.is_lost_voter(id)).count();
         lost > 0 && lost * 2 >= voters.len()
+    }
+
+    /// A node that is joining does not count: a leader has made it a learner, which the voters may not show yet.
+    fn is_lost_voter(&self, id: &str) -> bool {
+        self.waits_to_join(id)
+            || self.answers().any(|status| status.id == id && status.forgetful && !status.joining)
+    }
+
+    /// Whether a node with an empty directory and `--join` runs at the address of this member.
+    fn waits_to_join(&self, id: &str) -> bool {
+        self.node(id).is_some_and(|answer| self.waiting_to_join.contains(&answer.node.url))
     }
 
     /// A node that is still loading reports an empty log, whatever its disk holds.
     fn has_reported_its_log(&self, id: &str) -> bool {
-        self.answers().any(|status| status.id == id && status.loading.is_none())
+        self.waits_to_join(id) || self.answers().any(|status| status.id == id && status.loading.is_none())
+    }
+
+    /// Whether the node at this URL is empty, or is one of those whose logs are known. Any other may be a voter that was
+    /// added while they were down.
+    fn is_accounted_for(&self, url: &NodeUrl) -> bool {
+        self.waiting_to_join.contains(url)
+            || self.answers_by_url().any(|(at, status)| at == url && self.has_reported_its_log(&status.id))
     }
 }
 

@@ -72,7 +72,7 @@ impl ClusterView {
             || self.others.iter().any(|other| other.node.url == *url && other.status.is_ok())
     }
 
-    fn answers_by_url(&self) -> impl Iterator<Item = (&NodeUrl, &NodeStatus)> {
+    pub(super) fn answers_by_url(&self) -> impl Iterator<Item = (&NodeUrl, &NodeStatus)> {
         self.nodes
             .iter()
             .chain(&self.others)
@@ -126,6 +126,9 @@ impl ClusterView {
                 self.failed_checks
                     .push(format!("a node that may belong to another cluster runs at {url}: {why}"));
                 continue;
+            }
+            if matches!(answer, Err(NoStatus::WaitsToJoin(_))) {
+                self.waiting_to_join.push(url.clone());
             }
             let status = answer.map_err(|why| why.to_string());
             let id = status.as_ref().map(|status| status.id.clone()).unwrap_or_default();

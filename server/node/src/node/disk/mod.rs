@@ -377,7 +377,7 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
         }
     }
 
-    /// Removes the previous snapshot and the log that only it needs. Returns whether there may be more room now.
+    /// Removes the previous snapshot and the log that only it needs. Returns whether it has removed a file.
     fn give_up_fallback(&mut self) -> bool {
         match self.storage.give_up_fallback() {
             Ok(true) => {

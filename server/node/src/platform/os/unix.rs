@@ -116,6 +116,17 @@ pub(crate) fn disk_error(kind: ErrorKind) -> io::Error {
     })
 }
 
+/// Whether an error of a read reports a bad sector, or damage that the file system has found.
+pub(crate) fn is_damage(error: &io::Error) -> bool {
+    match Errno::from_io_error(error) {
+        // ext4 and XFS report a wrong checksum as BADMSG, and a broken structure as UCLEAN.
+        Some(Errno::IO | Errno::BADMSG) => true,
+        #[cfg(target_os = "linux")]
+        Some(Errno::UCLEAN) => true,
+        _ => false,
+    }
+}
+
 /// Raises the limit of open files to `needed`, or as far as the system allows. Returns the limit, if there is one.
 pub(crate) fn raise_open_files_limit(needed: u64) -> Option<u64> {
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);

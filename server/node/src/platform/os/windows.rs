@@ -66,6 +66,12 @@ pub(crate) fn disk_error(kind: ErrorKind) -> io::Error {
     kind.into()
 }
 
+pub(crate) fn is_damage(error: &io::Error) -> bool {
+    const ERROR_CRC: i32 = 23;
+    const ERROR_FILE_CORRUPT: i32 = 1392;
+    matches!(error.raw_os_error(), Some(ERROR_CRC | ERROR_FILE_CORRUPT))
+}
+
 pub(crate) fn raise_open_files_limit(_needed: u64) -> Option<u64> {
     None
 }
