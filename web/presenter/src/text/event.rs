@@ -11,8 +11,8 @@ use super::fact::fact;
 use super::labels::{self, endpoint};
 use super::sentence::{Sentence, detailed, plain};
 use super::{
-    capital, clauses, entries, enumerated, log_end, message_name, op, payload_label, percent, property,
-    refusal, span, target,
+    capital, clauses, entries, enumerated, listed, log_end, message_name, op, payload_label, percent,
+    property, refusal, span, target,
 };
 use crate::i18n::is_translated;
 use crate::msg::is_you;
@@ -324,9 +324,17 @@ pub fn command(done: &Command) -> String {
     }
 }
 
+/// Says who is on which side of a split. A scenario may list a group without servers.
 fn sides(groups: &[Vec<Target>]) -> String {
-    let groups: Vec<String> = groups.iter().map(|group| targets(group)).collect();
-    groups.join(" | ")
+    let mut sides = Vec::new();
+    for group in groups.iter().filter(|group| !group.is_empty()) {
+        sides.push(listed(group.iter().copied().map(target).collect()));
+    }
+    match &sides[..] {
+        // Translators: {one} and {other} are lists of servers.
+        [one, other] => tr!("{one} cannot reach {other}"),
+        _ => sides.join(t!("between the sides of a split" => "; ")),
+    }
 }
 
 fn targets(nodes: &[Target]) -> String {
@@ -421,5 +429,19 @@ mod tests {
             both: false,
         });
         assert_eq!(event(&at_node(1, cut)), "The link from node-1 to node-3 is cut.");
+    }
+
+    #[test]
+    fn a_split_names_its_sides() {
+        let split = |groups: &[&[u32]]| {
+            let side = |group: &&[u32]| group.iter().map(|node| Target::Node(NodeId(*node))).collect();
+            let groups = groups.iter().map(side).collect();
+            event(&at_node(0, EventKind::Fault(Command::Partition { groups })))
+        };
+        assert_eq!(
+            split(&[&[3, 4], &[], &[0, 1, 2]]),
+            "The network is split: node-3 and node-4 cannot reach node-0, node-1 and node-2."
+        );
+        assert_eq!(split(&[&[0], &[1, 2], &[3]]), "The network is split: node-0; node-1 and node-2; node-3.");
     }
 }
