@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile, readdir } from "node:fs/promises";
 
 import { pageTest } from "./harness.mjs";
-import { frame, isInSight, leader, openTools, select, useTool } from "./page-actions.mjs";
+import { frame, goTo, isInSight, leader, openTools, select, useTool } from "./page-actions.mjs";
 
 const LAPTOP = { width: 1366, height: 650 };
 const DESKTOP = { width: 1920, height: 1080 };
@@ -36,10 +36,12 @@ function faultsOfColumn(page) {
 pageTest("No scenario of five servers scrolls on a laptop, at its start or at a key moment", { viewport: LAPTOP, reducedMotion: "reduce", frameMs: 0 }, async ({ page }) => {
   const faults = [];
   let count = 0;
+  let momentCount = 0;
   for (const file of (await readdir(SCENARIOS)).filter((name) => name.endsWith(".json"))) {
-    const { nodes, key_moments: moments = [] } = JSON.parse(await readFile(new URL(file, SCENARIOS), "utf8"));
+    const { nodes, moments = [] } = JSON.parse(await readFile(new URL(file, SCENARIOS), "utf8"));
     if (nodes !== 5) continue;
     count++;
+    momentCount += moments.length;
     for (const ms of [0, ...moments.map((moment) => moment.at_ms)]) {
       await open(page, file.replace(".json", ""), Math.round(1000 * ms));
       faults.push(...(await faultsOfColumn(page)).map((fault) => `${file} at ${ms} ms: ${fault}`));
@@ -47,6 +49,28 @@ pageTest("No scenario of five servers scrolls on a laptop, at its start or at a 
   }
   assert.deepEqual(faults, []);
   assert.ok(count > 30, `${count} scenarios`);
+  assert.ok(momentCount > count, `${momentCount} key moments`);
+});
+
+pageTest("After a crash, a split and a request, the column fits a laptop with the answer", { viewport: LAPTOP, fragment: "#s=default&t=1000000&view=laboratory" }, async ({ page }) => {
+  const press = (name) => page.getByRole("button", { name, exact: true }).click();
+  const act = async (name) => {
+    await select(page, "node-3");
+    await press(name);
+    await page.keyboard.press("Escape");
+  };
+  await act("Crash");
+  await goTo(page, 1600);
+  await act("Restart");
+  await goTo(page, 2000);
+  await page.getByRole("button", { name: /^Split/ }).click();
+  await press("Send");
+  await goTo(page, 2900);
+  await page.locator(".state-request").getByText("outcome unknown").waitFor();
+  await page.locator(".entry[data-term-only][data-skipped]").first().waitFor();
+  assert.deepEqual(await faultsOfColumn(page), []);
+  const heights = await page.locator(".log-row").evaluateAll((rows) => rows.map((row) => row.offsetHeight + parseFloat(getComputedStyle(row).marginTop)));
+  assert.ok(Math.max(...heights) - Math.min(...heights) <= 1, `neither a role nor a skipped entry stretches a row: ${heights}`);
 });
 
 pageTest("Entries shrink to their terms, and the newest and the selected one have their words", { viewport: LAPTOP, fragment: "#s=default&t=3000000&view=laboratory" }, async ({ page }) => {

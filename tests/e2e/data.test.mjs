@@ -73,6 +73,10 @@ pageTest("The legend explains a crown and a pile only while the logs show one", 
   await page.locator('[data-clock][data-time-us="3000000"]').waitFor();
   await frame(page);
   assert.deepEqual(await marks(), { crown: false, pile: true });
+  assert.deepEqual(await legend(), { crown: false, pile: false }, "the laboratory's one line leaves a pile to its indexes");
+
+  await switchView(page, "Play");
+  await page.locator(".logs:not(.shrinks) .log-row > .pile").first().waitFor();
   assert.deepEqual(await legend(), await marks());
 });
 

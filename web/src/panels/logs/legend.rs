@@ -51,7 +51,7 @@ pub(super) fn Legend(view: Signal<LogView>) -> impl IntoView {
             // Translators: an item of a legend. {term} is "term 2".
             <li data-key="term" hidden=move || hides_terms() || is_one_line.get() data-unused=move || used.read().newest_term.is_none()>{around(t!("t2:{term}"), view! { <Term id="term">{tr!("term {term}", term = 2)}</Term> })}</li>
             // Translators: an item of a legend. A pile of nine entries has the label "×9".
-            <li data-key="fold" hidden=move || is_full() || !used.read().has_folds>{t!("×9: 9 entries")}</li>
+            <li data-key="fold" hidden=move || is_one_line.get() || !used.read().has_folds>{t!("×9: 9 entries")}</li>
             <li data-key="differs" hidden=move || !used.read().has_conflict || (is_full() && !is_replaced())>
                 {equality_sign(false)}{move || if is_one_line.get() { "differ" } else { t!("the logs differ") }}
             </li>
