@@ -322,7 +322,7 @@ mod tests {
             answer
         };
         let (survivor, lost) = (|| leaderless(0, ""), |number| leaderless(number, r#","forgetful":true"#));
-        let proven = text(vec![survivor(), lost(1), lost(2)], 500);
+        let proven = text(vec![survivor(), lost(1), lost(2)], 1000);
         assert!(
             proven.contains(LostMajority::DataLeft.advice()) && proven.matches("mini-raft ").count() == 1,
             "{proven}"
