@@ -43,7 +43,7 @@ use crate::state::{
     Dialogs, Dispatcher, LanguageChoice, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress,
     remembered_view, set_root_attribute, use_dialogs, use_dispatcher, use_run, use_shared,
 };
-use crate::ui::{For, MoreBelow, watch_size};
+use crate::ui::{For, MoreBelow, Show, watch_size};
 use crate::{frame_loop, keyboard};
 
 /// Mounts the page in the document's body, once it is known whether a cluster node has served it. That decides what the

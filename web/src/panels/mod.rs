@@ -6,7 +6,8 @@
 //! - `web/presenter/src/panels/NAME/view.rs` derives the view model from the session. Its tests run natively, on a
 //!   `test_support::test_run::TestRun`.
 //! - `NAME/mod.rs` has the component. It gets the view model from [`RunHandle::view`](crate::state::RunHandle::view), makes
-//!   lists with `ui::For`, and sends `Msg`s. `use_inspect` opens the inspector, whichever tab is open.
+//!   lists with `ui::For` and conditions with `ui::Show`, and sends `Msg`s. `use_inspect` opens the inspector,
+//!   whichever tab is open.
 //!   `tests.rs` tests it in a browser.
 //! - An element with a name, a key, a value or code has `translate="no"`; `ui::sentence` marks those within a text.
 //! - `style/NAME.css` or `style/NAME/` has its styles, and every build finds it. `parts.css` has those that panels share.

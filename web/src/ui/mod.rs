@@ -24,6 +24,7 @@ pub mod paths;
 pub mod pointer;
 pub mod scroll;
 pub mod sentence;
+pub mod show;
 pub mod size;
 pub mod slider;
 pub mod term;
@@ -50,6 +51,7 @@ pub use sentence::{
     TermIds, around, explained, explained_except, explained_with, is_long, named, node_name, sentence,
     terms_of,
 };
+pub use show::Show;
 pub use size::watch_size;
 pub use slider::{Slider, SliderScale};
 pub use term::{Term, glossary_tooltip};

@@ -8,6 +8,7 @@ use web_sys::{HtmlDialogElement, MouseEvent};
 use super::english::stays_english;
 use crate::browser;
 use crate::state::{Dialog, effect, use_dialogs};
+use crate::ui::Show;
 
 /// Returns the node for the element of this dialog, which opens and closes with it.
 pub fn dialog_element(which: Dialog) -> NodeRef<html::Dialog> {

@@ -20,7 +20,7 @@ use super::playback::{Playback, SpeedAndClock};
 use super::stage::ClusterActions;
 use super::timeline::Timeline;
 use crate::state::use_shared;
-use crate::ui::watch_size;
+use crate::ui::{Show, watch_size};
 
 /// Shows the bar, and reports its height.
 #[component]

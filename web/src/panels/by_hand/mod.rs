@@ -10,7 +10,7 @@ use mini_raft_presenter::text::checked::{Checklist, Line};
 
 use crate::browser;
 use crate::state::{effect, use_dispatcher, use_shared};
-use crate::ui::{For, Glyph, named, sentence, tool_face, watch_size};
+use crate::ui::{For, Glyph, Show, named, sentence, tool_face, watch_size};
 
 #[component]
 pub fn ByHandButton(class: &'static str) -> impl IntoView {

@@ -14,7 +14,7 @@ use mini_raft_presenter::shared::Property;
 use mini_raft_presenter::{t, text, tr, trn};
 
 use crate::state::{Refresh, tab, use_dispatcher, use_inspect, use_preferences, use_run, use_shared};
-use crate::ui::{CloseButton, EnglishNote, For, explained, explained_except, terms_of};
+use crate::ui::{CloseButton, EnglishNote, For, Show, explained, explained_except, terms_of};
 
 /// Shows the badge and the list.
 #[component]

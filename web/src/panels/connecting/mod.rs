@@ -6,7 +6,7 @@ use mini_raft_presenter::msg::LibraryMsg;
 use mini_raft_presenter::{t, tr};
 
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::sentence;
+use crate::ui::{Show, sentence};
 
 /// Shows which node the page connects to. If the node does not answer, a button opens a simulation instead.
 #[component]

@@ -10,7 +10,7 @@ use mini_raft_presenter::{t, trn};
 
 use crate::browser;
 use crate::state::{Dialog, Refresh, effect, use_dialogs, use_dispatcher, use_run};
-use crate::ui::{EnglishNote, explained, sentence};
+use crate::ui::{EnglishNote, Show, explained, sentence};
 
 /// Gives the card and its button their view.
 pub fn provide_counterexample() {

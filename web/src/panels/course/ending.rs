@@ -9,7 +9,7 @@ use super::list::Subjects;
 use super::{use_open_lesson, use_show_course};
 use crate::browser::repository;
 use crate::state::{Dialog, Refresh, use_run};
-use crate::ui::{FaqButton, Modal};
+use crate::ui::{FaqButton, Modal, Show};
 
 const PAPER: &str = "https://raft.github.io/raft.pdf";
 const LAB: &str = "https://pdos.csail.mit.edu/6.824/";

@@ -5,6 +5,7 @@ use mini_raft_presenter::msg::CourseMsg;
 use mini_raft_presenter::t;
 
 use crate::state::{use_dispatcher, use_preferences};
+use crate::ui::Show;
 
 /// A line with a button, while the browser has not promised to keep the progress. Safari, for one, deletes a site's
 /// storage after seven days without a visit.

@@ -11,7 +11,7 @@ use mini_raft_presenter::panels::dashboard::view::{
 };
 
 use crate::state::{Refresh, use_inspect, use_run};
-use crate::ui::{For, Term, explained, node_name};
+use crate::ui::{For, Show, Term, explained, node_name};
 
 #[component]
 pub fn Dashboard() -> impl IntoView {

@@ -17,7 +17,7 @@ use self::breakpoints::Breakpoints;
 use self::steps::Steps;
 pub use self::story::Story;
 use crate::state::{Refresh, use_dispatcher, use_inspect, use_run, use_shared};
-use crate::ui::{For, explained, node_name, sentence};
+use crate::ui::{For, Show, explained, node_name, sentence};
 
 #[component]
 pub fn Events() -> impl IntoView {

@@ -10,7 +10,7 @@ use mini_raft_presenter::text::moment;
 
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::{For, named, sentence};
+use crate::ui::{For, Show, named, sentence};
 
 /// The list of steps, which is closed at first. Only a simulation has one.
 #[component]

@@ -12,6 +12,7 @@ use super::course::use_open_lesson;
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
 use crate::state::{deduplicated, preferences::remember_experiments};
+use crate::ui::Show;
 
 /// How long the button ignores presses after one, in milliseconds. That is longer than a double click takes.
 const REST_MS: u32 = 700;

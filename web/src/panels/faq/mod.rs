@@ -20,7 +20,7 @@ use super::lesson::paragraphs;
 use super::share::link_to_answer_page;
 use crate::browser;
 use crate::state::{Dialog, Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::{FaqButton, Modal, Slider, SliderScale, sentence};
+use crate::ui::{FaqButton, Modal, Show, Slider, SliderScale, sentence};
 
 #[component]
 pub fn Faq() -> impl IntoView {

@@ -14,7 +14,7 @@ use super::decision::Figure;
 use super::diagram::PrintedDiagram;
 use super::stage::StillStage;
 use crate::state::{Dialog, Refresh, use_dialogs, use_run, use_shared};
-use crate::ui::{Entry, EntryKey, Terms, named, node_name, sentence};
+use crate::ui::{Entry, EntryKey, Show, Terms, named, node_name, sentence};
 
 /// The handout, which the browser prints in place of the page.
 #[component]

@@ -20,7 +20,7 @@ pub use self::message::SelectedMessage;
 use self::message::forecast_box;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_inspect, use_run, use_shared};
 use crate::ui::{
-    For, LinkSliders, TermIds, explained, explained_except, glossary_tooltip, named, scroll_into_view,
+    For, LinkSliders, Show, TermIds, explained, explained_except, glossary_tooltip, named, scroll_into_view,
     sentence, terms_of,
 };
 

@@ -6,7 +6,7 @@ use mini_raft_presenter::panels::intro::links::{TextPart, parts};
 use mini_raft_presenter::session::Feature;
 
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::{InEnglish, explained};
+use crate::ui::{InEnglish, Show, explained};
 
 /// Returns the description to show. It is empty outside the laboratory, in free play, and if a card describes the run.
 fn use_description() -> Memo<String> {

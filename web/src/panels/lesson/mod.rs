@@ -24,7 +24,7 @@ pub use self::text::paragraphs;
 use super::course::use_show_course;
 use crate::browser;
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run, use_shared};
-use crate::ui::{Glyph, Icon, explained, sentence, tool_face};
+use crate::ui::{Glyph, Icon, Show, explained, sentence, tool_face};
 
 /// The main button. It stays in the page, so it takes the focus from controls that disappear.
 const MAIN_BUTTON: &str = ".lesson-next";

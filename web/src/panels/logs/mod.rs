@@ -29,7 +29,7 @@ use self::row::Row;
 pub use self::row::equality_sign;
 use self::side_column::side_titles;
 use crate::state::{Refresh, deduplicated, effect, use_run, use_shared};
-use crate::ui::{Entry, For, Term, sentence, watch_size};
+use crate::ui::{Entry, For, Show, Term, sentence, watch_size};
 
 /// With more logs than this, the rows are lower on a phone.
 const FEW_LOGS_MAX: usize = 5;

@@ -18,7 +18,7 @@ use super::controls::Controls;
 use super::side_column::side_cells;
 use crate::panels::by_hand::places;
 use crate::state::{deduplicated, use_shared};
-use crate::ui::{Entry, For, node_name, sentence};
+use crate::ui::{Entry, For, Show, node_name, sentence};
 
 /// One row of the grid: a server's name and role, its snapshot and entries, the leader's indexes for it, and its vote.
 #[component]

@@ -19,7 +19,7 @@ use super::settings::TimerSettings;
 use super::stage::Footer;
 use super::state_machines::ServerData;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::InEnglish;
+use crate::ui::{InEnglish, Show};
 
 /// The column. Parts that a lesson has not introduced are hidden, but keep their `data-` attributes for scripts.
 #[component]

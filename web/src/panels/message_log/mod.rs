@@ -9,7 +9,7 @@ pub use self::findings::Findings;
 pub use self::line::Line;
 use super::diagram::Diagram;
 use super::events::Story;
-use crate::ui::{EnglishNote, InEnglish};
+use crate::ui::{EnglishNote, InEnglish, Show};
 
 /// Takes the place of the laboratory's tabs, which show what happens inside the servers. The story opens in place of
 /// the diagram.

@@ -11,7 +11,7 @@ use mini_raft_presenter::session::PageSession;
 
 use super::settings::Settings;
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::{LinkSliders, Term, explained, sentence};
+use crate::ui::{LinkSliders, Show, Term, explained, sentence};
 
 /// The panel. Only a simulation has sliders and settings, and a recording cannot get another node.
 #[component]

@@ -20,7 +20,7 @@ use web_sys::KeyboardEvent;
 use super::by_hand::LetItRun;
 use crate::browser;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_preferences, use_run, use_shared};
-use crate::ui::{Glyph, tool_face};
+use crate::ui::{Glyph, Show, tool_face};
 
 /// The playback controls. Play and Learn have only a few.
 #[component]

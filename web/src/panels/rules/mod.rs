@@ -9,7 +9,7 @@ use mini_raft_presenter::{t, tr};
 
 use crate::browser;
 use crate::state::{Dialog, use_dialogs, use_dispatcher, use_shared};
-use crate::ui::{Modal, explained};
+use crate::ui::{Modal, Show, explained};
 
 #[component]
 pub fn Rules() -> impl IntoView {

@@ -17,7 +17,7 @@ use web_sys::SubmitEvent;
 
 use crate::browser;
 use crate::state::{Refresh, effect, use_dispatcher, use_run};
-use crate::ui::explained;
+use crate::ui::{Show, explained};
 
 #[component]
 pub fn Settings() -> impl IntoView {

@@ -18,7 +18,7 @@ use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
 use crate::panels::stage::SlideLogs;
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run, use_shared};
-use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile};
+use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile, Show};
 
 /// Chat programs refuse longer links.
 const CHAT_LETTERS_MAX: usize = 2_000;

@@ -13,7 +13,7 @@ use super::inspector::title;
 use super::state_machines::StateMachines;
 use crate::browser;
 use crate::state::{Refresh, effect, tab, use_preferences, use_run, use_shared};
-use crate::ui::{EnglishNote, InEnglish, named, scroll_into_view, sentence};
+use crate::ui::{EnglishNote, InEnglish, Show, named, scroll_into_view, sentence};
 
 /// A panel that a tab opens.
 struct Panel {

@@ -14,6 +14,7 @@ use mini_raft_presenter::t;
 pub use self::lost::LostConnection;
 use crate::browser::{Connection, language, use_connection};
 use crate::state::{Dialog, Refresh, deduplicated, use_dialogs, use_dispatcher, use_run};
+use crate::ui::Show;
 
 /// Shows the source in a word. Buttons start to watch a real cluster, or return to its present from an earlier moment.
 #[component]

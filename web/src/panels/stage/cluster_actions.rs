@@ -11,7 +11,7 @@ use mini_raft_presenter::t;
 use crate::browser;
 use crate::panels::what_if::WhatIf;
 use crate::state::{Dialog, Refresh, SharedViews, use_dialogs, use_dispatcher, use_run, use_shared};
-use crate::ui::{Glyph, tool_face};
+use crate::ui::{Glyph, Show, tool_face};
 
 #[component]
 pub fn ClusterActions() -> impl IntoView {

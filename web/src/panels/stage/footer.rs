@@ -8,7 +8,7 @@ use mini_raft_presenter::t;
 use super::lease::LeaseBars;
 use super::note::Note;
 use crate::state::use_shared;
-use crate::ui::around;
+use crate::ui::{Show, around};
 
 #[component]
 pub fn Footer(has_note: Signal<bool>) -> impl IntoView {

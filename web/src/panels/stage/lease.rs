@@ -7,7 +7,7 @@ use mini_raft_presenter::panels::stage::lease::{Bar, BarKind};
 use mini_raft_presenter::{t, text};
 
 use crate::state::use_shared;
-use crate::ui::{For, named};
+use crate::ui::{For, Show, named};
 
 /// The bars, with a line at the present moment. Only that line moves in every frame.
 #[component]

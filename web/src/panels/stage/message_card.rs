@@ -12,7 +12,7 @@ use mini_raft_presenter::t;
 use web_sys::MouseEvent;
 
 use crate::state::{use_dispatcher, use_inspect, use_shared};
-use crate::ui::{For, explained};
+use crate::ui::{For, Show, explained};
 
 /// The longest delay that the user can add to a message.
 const DELAY_MS_MAX: u32 = 60_000;

@@ -14,7 +14,7 @@ use web_sys::KeyboardEvent;
 use super::nodes::{node_without_indexes, state_word, term_words};
 use crate::browser;
 use crate::state::{deduplicated, use_dispatcher, use_shared};
-use crate::ui::{For, explained, focus_node, named, node_name, scroll_into_view};
+use crate::ui::{For, Show, explained, focus_node, named, node_name, scroll_into_view};
 
 /// The menu of the selected node, while it is open. It takes the focus if `focus_menu` says that the menu was opened by
 /// keyboard.

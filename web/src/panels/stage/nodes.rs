@@ -22,7 +22,7 @@ use mini_raft_presenter::text::server::{OLD_LEADER, short_term};
 
 use super::canvas::TIMER_RADIUS;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
-use crate::ui::{For, Press, named, node_name, pressable};
+use crate::ui::{For, Press, Show, named, node_name, pressable};
 
 /// Minimum scale at which a node has room for three lines.
 const TINY: f64 = 0.52;

@@ -14,7 +14,7 @@ use super::Requests;
 use super::form::Form;
 use super::row::{Columns, ServerRow};
 use crate::state::{Refresh, deduplicated, effect, tab, use_preferences, use_run, use_shared};
-use crate::ui::{For, InEnglish, sentence, watch_size};
+use crate::ui::{For, InEnglish, Show, sentence, watch_size};
 
 /// The width of the table until it is measured, in multiples of its font's size.
 const ASSUMED_WIDTH: f64 = 26.0;

@@ -10,7 +10,7 @@ use mini_raft_presenter::t;
 
 use super::Value;
 use crate::state::{deduplicated, use_shared};
-use crate::ui::{For, node_name};
+use crate::ui::{For, Show, node_name};
 
 /// What the rows show.
 #[derive(Clone, Copy)]

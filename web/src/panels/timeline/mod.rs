@@ -18,7 +18,7 @@ use self::branches::Branches;
 pub use self::tools::TimeTools;
 use self::track::Track;
 use crate::state::{Dispatcher, Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::{For, InEnglish, named, sentence};
+use crate::ui::{For, InEnglish, Show, named, sentence};
 
 /// Factor by which a button or a key zooms.
 const ZOOM: f64 = 1.5;

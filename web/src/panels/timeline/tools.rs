@@ -7,6 +7,7 @@ use mini_raft_presenter::session::Feature;
 use super::branches::BranchesButton;
 use super::{TimelineState, ZOOM};
 use crate::state::{use_dispatcher, use_shared};
+use crate::ui::Show;
 
 /// Redo, the branches, the jumps, and zoom.
 #[component]

@@ -7,7 +7,7 @@ use mini_raft_presenter::t;
 use crate::browser::{self, ENGLISH, Language};
 use crate::panels::by_hand::ByHandButton;
 use crate::state::{Dialog, LanguageChoice, use_dialogs, use_shared};
-use crate::ui::{CloseButton, Glyph, Icon};
+use crate::ui::{CloseButton, Glyph, Icon, Show};
 
 /// The button and its menu, if there is anything to choose. On a phone, the menu also stands in for the buttons beside it.
 #[component]

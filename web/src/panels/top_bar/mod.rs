@@ -25,7 +25,7 @@ use super::source::Source;
 use crate::browser;
 use crate::panels::lesson::SkipToLesson;
 use crate::state::{Dialog, remember_view, use_dialogs, use_dispatcher, use_shared};
-use crate::ui::{Glyph, Icon, TypeLogsButton};
+use crate::ui::{Glyph, Icon, Show, TypeLogsButton};
 
 #[component]
 pub fn TopBar() -> impl IntoView {

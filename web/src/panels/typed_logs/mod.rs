@@ -16,7 +16,7 @@ use mini_raft_presenter::session::PageFile;
 use self::grid::Grid;
 use crate::browser;
 use crate::state::{Dialog, is_small_window, use_dialogs, use_dispatcher, use_preferences};
-use crate::ui::{CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, SaveOneFile};
+use crate::ui::{CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, SaveOneFile, Show};
 
 /// The text field grows with its text between these numbers of lines.
 const ROWS_MIN: usize = 4;

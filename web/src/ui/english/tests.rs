@@ -5,7 +5,7 @@ use mini_raft_presenter::i18n::{Catalogue, set_catalogue};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::test_support::{Mounted, attribute, settled};
-use crate::ui::{CloseButton, EnglishNote, InEnglish};
+use crate::ui::{CloseButton, EnglishNote, InEnglish, Show};
 
 #[wasm_bindgen_test]
 async fn a_shared_component_is_english_even_if_it_appears_later() {
