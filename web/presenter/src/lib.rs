@@ -4,6 +4,7 @@
 //! # The folders, from the bottom up
 //! Each imports only from those before it. Tests may import from all, and share the runs of `test_support`.
 //!
+//! - `sort`: sorts with one copy of the algorithm.
 //! - [`i18n`]: translates words.
 //! - `stored_english`: reads the facts that links and files have only as English words.
 //! - [`graphics`]: points, paths, the widths of words, the colours of terms, the look of an entry.
@@ -40,7 +41,8 @@
 //!   skips the missed events, and the timeline shows a gap. If it does not read for a second, the node ends the stream.
 //!
 //! # The size of the wasm
-//! Prefer `sort_by_cached_key`, here and in `core/`. Each use of `sort_by_key` adds another copy of the sorting algorithm.
+//! Sort with `sort` here, and prefer `sort_by_cached_key` in `core/`. Each use of a slice's `sort_by_key` adds another copy
+//! of the sorting algorithm.
 
 pub mod analysis;
 pub mod cluster_view;
@@ -53,6 +55,7 @@ pub mod message_log;
 pub mod msg;
 pub mod panels;
 pub mod session;
+mod sort;
 pub mod stage_layout;
 mod stored_english;
 #[cfg(test)]

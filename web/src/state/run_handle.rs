@@ -1,5 +1,7 @@
 //! The data for components, which derive their views from the session.
 
+use std::ops::Deref;
+
 use leptos::prelude::*;
 use mini_raft_presenter::session::PageSession;
 
@@ -41,10 +43,14 @@ impl RunHandle {
     where
         T: PartialEq + Send + Sync + 'static,
     {
-        Memo::new(move |_| {
-            self.trigger(pace).track();
-            self.session.with_value(&of)
-        })
+        Memo::new(move |_| of(&self.tracked_session(pace)))
+    }
+
+    /// It is not generic, so that the compiler does not repeat it for each view.
+    #[inline(never)]
+    fn tracked_session(self, pace: Refresh) -> impl Deref<Target = PageSession> {
+        self.trigger(pace).track();
+        self.session.read_value()
     }
 
     /// Like [`RunHandle::view`], for expensive functions: computes the value again only when `key` changes.

@@ -20,6 +20,7 @@ use super::tally::{last_old_entry, majority_of};
 use super::votes::NoVote;
 use super::{Analysis, is_untracked, servers};
 use crate::msg::is_you;
+use crate::sort::sort_by_key;
 
 type Server = Node<Switchable>;
 
@@ -194,7 +195,7 @@ impl Analysis<'_> {
     /// Returns the states that hold now, the most important first. There is at least one.
     pub fn states(self) -> Vec<State> {
         let mut states = self.unsorted_states();
-        states.sort_by_key(|state| Reverse(state.importance()));
+        sort_by_key(&mut states, |state| Reverse(state.importance()));
         states
     }
 

@@ -7,6 +7,7 @@ use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, 
 use super::Analysis;
 use super::commit::{Confirmation, confirmation};
 use super::votes::Vote;
+use crate::sort::sort_by_key;
 
 /// How many of a set of voters are enough.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -262,7 +263,7 @@ fn counts(node: &Node<Switchable>, rule: Option<Rule>, answer: &dyn Fn(NodeId) -
     let mut counts = Vec::with_capacity(sets.len());
     for &(of, voters) in sets {
         let mut answers: Vec<_> = voters.iter().map(|voter| (*voter, answer(*voter))).collect();
-        answers.sort_unstable_by_key(|(voter, answer)| (*answer, *voter));
+        sort_by_key(&mut answers, |(voter, answer)| (*answer, *voter));
         let needed = match rule {
             Some(rule) => Quorum::of(node, rule, voters).needed,
             None => majority_of(voters.len()),

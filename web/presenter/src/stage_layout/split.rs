@@ -1,5 +1,6 @@
 //! The split of the network that one click makes.
 
+use crate::sort::sort_by_key;
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::World;
 use mini_raft_sim::servers::{groups, has_broken_link, voting_node};
@@ -21,7 +22,7 @@ pub fn small_side(world: &World) -> Vec<u32> {
     let first = if leader > count / 2 { count - size } else { leader.min(1) };
     let mut side: Vec<u32> = (0..count).map(|step| (first + step) % count).collect();
     // `false` sorts first: the leader, then the servers that cannot vote, then the rest in the order of the ring.
-    side.sort_by_key(|node| (*node != leader, voting_node(world, NodeId(*node)).is_some()));
+    sort_by_key(&mut side, |node| (*node != leader, voting_node(world, NodeId(*node)).is_some()));
     side.truncate(size as usize);
     side
 }

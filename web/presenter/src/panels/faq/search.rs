@@ -13,6 +13,7 @@ use std::cmp::Reverse;
 pub use super::index::Hit;
 use super::index::{Document, Index};
 use super::words::{Word, asks_for_definition, wording, words};
+use crate::sort::{sort_by, sort_by_key};
 
 /// A result needs this share of the query's weight.
 const SHARE_MIN: f64 = 0.2;
@@ -93,7 +94,7 @@ impl Search {
         let mut hits: Vec<Hit> = self.rank(query, typed).into_iter().take(RESULTS_MAX).cloned().collect();
         // The rules move below the answers only after the cut. Otherwise, remote answers would push out a close rule.
         if let Some(last_answer) = hits.iter().rposition(|hit| matches!(hit, Hit::Question { .. })) {
-            hits[..=last_answer].sort_by_key(|hit| matches!(hit, Hit::Rule { .. }));
+            sort_by_key(&mut hits[..=last_answer], |hit| matches!(hit, Hit::Rule { .. }));
         }
         Some(hits)
     }
@@ -108,7 +109,7 @@ impl Search {
                 found.push((length, document.hit.clone()));
             }
         }
-        found.sort_by_cached_key(|(length, _)| Reverse(*length));
+        sort_by_key(&mut found, |(length, _)| Reverse(*length));
         found.into_iter().take(RESULTS_MAX).map(|(_, hit)| hit).collect()
     }
 
@@ -168,7 +169,7 @@ impl Search {
             }
             scored.push((score, &document.hit));
         }
-        scored.sort_by(|(one, _), (other, _)| other.total_cmp(one));
+        sort_by(&mut scored, |(one, _), (other, _)| other.total_cmp(one));
         scored.into_iter().map(|(_, hit)| hit).collect()
     }
 }

@@ -5,6 +5,7 @@ use super::figure::{BASELINE, Figure, Picture, PictureKind, rows_below_middle, t
 use super::two_groups::{Band, BandLook};
 use crate::graphics::plane::{Point, Rectangle, line};
 use crate::graphics::text_width::text_width;
+use crate::sort::sort_by;
 use crate::stage_layout::geometry::{Geometry, TEXT_SIZE};
 
 const LINE_HEIGHT: f64 = 14.5;
@@ -95,7 +96,7 @@ fn unscaled_centre(geometry: &Geometry, node: u32) -> Point {
 /// Returns the servers in the order of their seats.
 fn clockwise(geometry: &Geometry) -> Vec<u32> {
     let mut nodes: Vec<u32> = (0..geometry.nodes).collect();
-    nodes.sort_by(|a, b| angle(geometry, *a).total_cmp(&angle(geometry, *b)));
+    sort_by(&mut nodes, |a, b| angle(geometry, *a).total_cmp(&angle(geometry, *b)));
     nodes
 }
 

@@ -3,6 +3,7 @@
 use super::scene::Scene;
 use crate::graphics::text_width::text_width;
 use crate::session::Narration;
+use crate::sort::sort_by_key;
 use crate::tr;
 
 const REPORTS_MAX: usize = 2;
@@ -113,7 +114,7 @@ pub fn reports(scene: &Scene) -> Vec<Report> {
     {
         all.push(Report { rank: Rank::Aside, sentences: lease.sentences.clone() });
     }
-    all.sort_by_key(|report| std::cmp::Reverse(report.rank));
+    sort_by_key(&mut all, |report| std::cmp::Reverse(report.rank));
     all.dedup();
     all
 }

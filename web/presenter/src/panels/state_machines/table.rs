@@ -15,6 +15,7 @@ use crate::analysis::data::{Agreement, value};
 use crate::graphics::sizes::MARK_SCALE;
 use crate::graphics::text_width::{regular_width, text_width};
 use crate::session::PageSession;
+use crate::sort::sort_by_key;
 use crate::text::short_index;
 use crate::{t, tr};
 
@@ -121,7 +122,7 @@ pub fn data_table(session: &PageSession, room: Room, shown: &[Arc<str>]) -> Data
 
 /// Leaves the shown keys where they are. New ones take the columns that have become free, and then further ones.
 fn in_their_columns(mut keys: Vec<Arc<str>>, shown: &[Arc<str>]) -> Vec<Arc<str>> {
-    keys.sort_by_cached_key(Arc::clone);
+    sort_by_key(&mut keys, Arc::clone);
     let mut new_keys = keys.iter().filter(|key| !shown.contains(key));
     let mut columns = Vec::new();
     for old in shown {

@@ -10,6 +10,7 @@ use crate::analysis::requests::is_left_over;
 use crate::analysis::visitor::people;
 use crate::graphics::plane::{Point, Rectangle};
 use crate::msg::is_you;
+use crate::sort::sort_by_key;
 
 /// The width and the height of a client without its request, before [`Geometry::text_scale`].
 pub const CLIENT_SIZE: (f64, f64) = (40.0, 49.0);
@@ -62,7 +63,7 @@ impl Geometry {
         let old = self.corners;
         let mut clients: Vec<(u32, &Client)> = (0..).zip(people(world)).collect();
         // First come those that wait in a corner, then the latest open requests, then the latest ended ones.
-        clients.sort_by_key(|&(position, client)| {
+        sort_by_key(&mut clients, |&(position, client)| {
             // `None` is less than any `Some`, so in this reversed order it comes last.
             if !is_manual(client) || is_left_over(client, world.now()) {
                 return Reverse(None);

@@ -7,6 +7,7 @@ use super::Geometry;
 use super::borders::Row;
 use super::corners::{LEFT, RIGHT};
 use crate::graphics::plane::{Point, Rectangle};
+use crate::sort::{sort_by, sort_by_key};
 
 /// The width and the height of a site's name, before [`Geometry::site_scale`].
 pub const SITE_NAME_SIZE: (f64, f64) = (42.0, 14.0);
@@ -82,7 +83,7 @@ impl Geometry {
                 free.push(place);
             }
         }
-        free.sort_by(|a, b| a.centre.y.total_cmp(&b.centre.y));
+        sort_by(&mut free, |a, b| a.centre.y.total_cmp(&b.centre.y));
         free.get(free.len() / 2).copied()
     }
 
@@ -138,7 +139,7 @@ impl Geometry {
             }
         }
         // The bits of positive floats have the same order as their values.
-        places.sort_by_cached_key(|place| distance_from_corner(&room, place.centre).to_bits());
+        sort_by_key(&mut places, |place| distance_from_corner(&room, place.centre).to_bits());
         places
     }
 
