@@ -44,7 +44,8 @@ impl SelectionState {
         self.current
     }
 
-    /// How often a selection was meant for the inspector. A step through a list of events is not: the list must stay.
+    /// How often a selection was meant for the inspector. A step through a list of events is not, nor a stop at a
+    /// break-point: their lists must stay.
     pub fn inspections(&self) -> u64 {
         self.inspections
     }
@@ -113,7 +114,6 @@ impl SelectionState {
             self.forget_vanished_message(player);
         }
         if let Some(event) = changes.stopped_at {
-            self.inspections += 1;
             self.select(Selection::Event(event), player);
         }
     }
