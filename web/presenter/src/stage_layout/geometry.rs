@@ -20,7 +20,6 @@ pub(crate) use self::lanes::{ARROW_OFFSET, HALFWAY};
 pub use self::sites::{DISTANCE_SIZE, SITE_NAME_SIZE, SiteArea};
 use super::arrangement::Arrangement;
 use crate::graphics::plane::{LineSegment, Point, Rectangle};
-use crate::sort::sort_by_key;
 
 /// The radius of a node with its timer, in the units in which a node is drawn; see [`Geometry::scale`].
 pub const NODE_RADIUS: f64 = 54.0;
@@ -411,7 +410,7 @@ mod tests {
             let mut groups: Vec<Vec<NodeId>> = (0..3).map(group).collect();
             groups.retain(|group| !group.is_empty());
             let is_repeat = groups.len() == 3 && groups[1] > groups[2];
-            sort_by_key(&mut groups, Vec::len);
+            groups.sort_by_key(Vec::len);
             (groups.len() > 1 && !is_repeat).then_some(Arrangement::Partition(groups))
         })
     }

@@ -62,7 +62,7 @@ fn reason_to_step_down(why: &RoleReason) -> String {
     match why {
         // `heard` may include voters that have fallen silent since, so it is not how many the leader hears now.
         RoleReason::QuorumLost { heard, needed, missing, .. } => match missing.as_slice().len() {
-            0 => format!("It no longer hears a majority."),
+            0 => "It no longer hears a majority.".to_owned(),
             silent => format!("It no longer hears a majority ({needed} of {}).", *heard as usize + silent),
         },
         RoleReason::HigherTerm { from, term, .. } => {
