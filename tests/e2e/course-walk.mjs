@@ -50,7 +50,8 @@ function lookAtSmallWindow() {
   for (const part of isTiny ? all(".foot, .lesson-help, .experiment, .requests, .inspector, .faq-answer, .notices") : []) {
     if (/fixed|sticky/.test(getComputedStyle(part).position)) faults.push(`${name(part)} is pinned`);
   }
-  for (const server of all(".node-body")) if (server.getBoundingClientRect().width < 40) faults.push("a server is too small to hit");
+  // The legend in the help draws servers too, which nobody has to hit.
+  for (const server of all(".node-body:not(dialog *)")) if (server.getBoundingClientRect().width < 40) faults.push("a server is too small to hit");
 
   const pinned = ".foot button:not(li > *)";
   const words = ".caption p, .experiment, .notice, .faq-answer > p, .card h2, .lesson-say, .lesson-list > li, .lesson-question label, .lesson-status button";

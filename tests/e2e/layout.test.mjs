@@ -123,12 +123,14 @@ function hiddenByNotice(page) {
 }
 
 for (const view of ["view=play", "view=laboratory", "projector"]) {
-  pageTest(`A notice hides neither the caption nor the stage, with ${view}`, { fragment: `#s=commit_figure8_old_term_not_counted&t=109000&${view}` }, async ({ page }) => {
-    await page.locator(".caption p").waitFor();
+  pageTest(`A key moment's notice takes the caption's place and hides nothing, with ${view}`, { fragment: `#s=commit_figure8_old_term_not_counted&t=109000&${view}` }, async ({ page }) => {
+    await page.locator('.notice[data-tone="moment"]').waitFor();
+    assert.equal(await page.locator(".caption p").isVisible(), false);
     for (const viewport of [LAPTOP, { width: 1180, height: 650 }, { width: 1920, height: 1080 }, SMALL_PHONE]) {
       await page.setViewportSize(viewport);
       await frame(page);
       assert.deepEqual(await hiddenByNotice(page), [], `at ${viewport.width} pixels`);
+      assert.ok(await isInSight(page.locator(".notice")), `at ${viewport.width} pixels`);
     }
   });
 }

@@ -38,7 +38,7 @@ pageTest("A presenter's remote goes to the next key moment, and turns the screen
   await page.keyboard.press("PageDown");
   await title.filter({ hasText: "differ from the other logs" }).waitFor();
   await page.keyboard.press("PageDown");
-  await title.filter({ hasText: "removes them" }).waitFor();
+  await title.filter({ hasText: "removes its entries" }).waitFor();
   const blank = page.locator(":root[data-blank]");
   await page.keyboard.press("b");
   await blank.waitFor();

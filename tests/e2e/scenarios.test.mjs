@@ -39,7 +39,7 @@ pageTest("Every scenario is in the menu, and breaks no law unless it is meant to
 pageTest("The page shows the description of a scenario", async ({ page }) => {
   const scenario = (await scenarios()).find(({ file }) => file.includes("replicate_figure7"));
   await open(page, scenario);
-  await page.getByText("Seven nodes begin with the logs of Figure 7.").first().waitFor();
+  await page.locator(".story").getByText("Seven nodes begin with the logs of Figure 7.").first().waitFor();
 });
 
 pageTest("If a scenario breaks a law, the checks turn red and pause the run", async ({ page }) => {

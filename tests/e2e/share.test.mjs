@@ -236,7 +236,7 @@ for (const drawing of ["Stage", "Diagram"]) {
     const png = (await saved(page, `${drawing} as PNG`)).text;
     assert.deepEqual([...png.subarray(0, 4)], [0x89, 0x50, 0x4e, 0x47]);
     assert.ok(png.length > 20_000, `${png.length} bytes`);
-    assert.equal(await page.locator("#tab-events").getAttribute("aria-selected"), "true", "the tab that was open is");
+    assert.equal(await page.locator("#tab-inspector").getAttribute("aria-selected"), "true", "the tab that was open is");
   });
 }
 
