@@ -56,9 +56,9 @@ const PARTS_OF_LABORATORY = [
   { name: "stage", selector: ".stage", labelAt: "bottom" },
   { name: "caption", selector: ".words", labelAt: "bottom" },
   { name: "logs", selector: ".logs", margin: AROUND, labelAt: "above" },
-  { name: "data", selector: ".server-data table", margin: { x: 8, y: 3 }, labelAt: "below" },
+  { name: "data", selector: ".server-data table", margin: { x: 8, y: -3 }, labelAt: "bottom" },
   { name: "requests", selector: ".request-place", margin: AROUND, labelAt: "above" },
-  { name: "tabs", selector: ".side", labelAt: "bottom" },
+  { name: "story", selector: ".story", margin: { x: 8, y: 0 }, labelAt: "bottom" },
   { name: "timeline", selector: ".timeline", margin: { x: 8, y: 0 } },
 ];
 
@@ -169,15 +169,13 @@ async function showParts(path) {
   await context.close();
 }
 
-/** Names the parts of the laboratory. The tab Network is open, because the guide uses it most. */
+/** Names the parts of the laboratory. */
 async function showLaboratory(path) {
   const context = await newContext({ ...WIDE, colorScheme: "light" });
   const page = await newPage(context);
   await openLaboratory(page);
   await openScenario(page, fewWrites("Four writes"), COMMITTED_MS);
   await addLabels(page, PARTS_OF_LABORATORY);
-  await page.getByRole("tab", { name: "Network" }).dispatchEvent("click");
-  await page.getByRole("slider", { name: "Loss" }).waitFor();
   await frame(page);
   await page.screenshot({ path, style: ".notice { display: none }" });
   console.log(path);
