@@ -8,7 +8,7 @@ use mini_raft_course::parts::{Part, Parts};
 use mini_raft_course::reason::Reason;
 use mini_raft_sim::servers::log_of;
 
-use super::columns::{Column, Priorities, choose_columns, narrow, total_em};
+use super::columns::{Column, Priorities, choose_columns, narrow, split_before, total_em};
 use super::fit::{FoldedRoom, RowSize, entry_widths, fit, folded_width};
 use super::focus::Focus;
 use super::message_marks::MessageMarks;
@@ -270,6 +270,10 @@ fn columns_of_terms(
             entry_widths(view, index, room.font_px)
         };
         let mut columns = shrunk_columns(&joined, &priorities, room.columns_em, &mut measure);
+        // The marks of the selected message would be false on a whole pile, however little room there is.
+        for index in view.message.boundaries() {
+            split_before(&mut columns, index);
+        }
         if total_em(&columns) > room.columns_em && join_two(&mut joined) {
             continue;
         }
