@@ -6,8 +6,7 @@
 
 use mini_raft_core::counterexample::Aim;
 use mini_raft_core::scenario::Scenario;
-
-use crate::msg::YOU;
+use mini_raft_course::experiments::CLIENTS;
 
 /// The name of Play's scenario, and its description for each script of its client.
 pub(crate) const PLAY: &str = "Five servers keep the same data";
@@ -111,7 +110,7 @@ fn wrong_read(detail: &str) -> Option<String> {
     let (_, rest) = rest.split_once(" (get) came to ")?;
     let (value, rest) = rest.split_once(" and should have seen ")?;
     let expected = rest.split_once(" The order that explains").map_or(rest, |(expected, _)| expected);
-    let client = if client == YOU { "You" } else { client };
+    let client = if CLIENTS.contains(&client) { "You" } else { client };
     Some(format!("{client} read the key {key}\" and got {value}, but should have got {expected}"))
 }
 

@@ -3,7 +3,7 @@
 use mini_raft_core::raft::Rule;
 
 use crate::i18n::Phrase;
-use crate::{phrase, t};
+use crate::{phrase, t, trn};
 
 /// Says that a scenario shows nothing.
 pub const SHOWS_NOTHING: Phrase = phrase!("Nothing goes wrong in this run");
@@ -91,5 +91,13 @@ pub fn question(rule: Rule) -> &'static str {
         Rule::SessionsExpireByLog => t!("May each server forget clients by its own clock?"),
         Rule::ExpiredRequestRefused => t!("May a repeated request run if nobody remembers the first one?"),
         Rule::RequestAppliedOnce => t!("May a repeated request be applied again?"),
+    }
+}
+
+/// Returns the title of a run without these rules.
+pub fn title(rules: &[Rule]) -> String {
+    match rules {
+        [rule] => question(*rule).to_owned(),
+        _ => trn!("1 rule is left out", "{count} rules are left out", rules.len(), count = rules.len()),
     }
 }

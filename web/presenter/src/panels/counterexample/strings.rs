@@ -116,14 +116,6 @@ pub(super) fn promise(made: &Event) -> String {
     }
 }
 
-/// Returns the title of the card.
-pub fn title(rules: &[Rule]) -> String {
-    match rules {
-        [rule] => crate::text::rules::question(*rule).to_owned(),
-        _ => trn!("1 rule is left out", "{count} rules are left out", rules.len(), count = rules.len()),
-    }
-}
-
 /// Returns the rules, in words.
 pub fn rules(rules: &[Rule]) -> String {
     match rules {

@@ -63,7 +63,7 @@ pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> 
     let search = session.counterexamples.shown_search();
     let rules = case.map(|case| &case.rules).or(search.map(|search| &search.rules))?;
     Some(CounterexampleView {
-        title: strings::title(rules),
+        title: text::rules::title(rules),
         rule: strings::rules(rules),
         cards: case.map(|case| cards(&case.rules, &case.why)).unwrap_or_default(),
         next: case.and_then(|case| next(case, case.is_broken(session.run()))),

@@ -14,9 +14,8 @@ use super::run::ActiveRun;
 use crate::analysis::requests::SCRIPTED_CLIENT;
 use crate::i18n::translate;
 use crate::links::fragment::ScriptedRequests;
-use crate::panels::counterexample;
 use crate::stored_english::{self, GivenName};
-use crate::tr;
+use crate::{text, tr};
 
 /// A client waits 500 ms for a crashed server. In a network as slow as this one, that is no longer than an election.
 const SETUP: &str = r#"{
@@ -105,7 +104,7 @@ pub(super) fn run_name(run: &ActiveRun) -> String {
         return translate(&run.scenario.name).to_owned();
     }
     if stored_english::is_counterexample(&run.scenario) {
-        return counterexample::strings::title(&run.scenario.setup.without);
+        return text::rules::title(&run.scenario.setup.without);
     }
     let stored = without_old_count(run, &run.scenario.name);
     let Some((given, is_changed)) = GivenName::read(&stored) else { return stored };
