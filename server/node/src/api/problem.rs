@@ -126,6 +126,10 @@ impl Problem {
                     .retry_after_ms(500)
             }
             ChangeError::Refused(why) => Problem::not_applied(StatusCode::CONFLICT, "bad_change", why),
+            ChangeError::NothingToChange => {
+                let why = "the members are already as requested: nothing was changed";
+                Problem::not_applied(StatusCode::CONFLICT, "bad_change", why)
+            }
             ChangeError::UnknownNode { id, advice } => Problem::unknown_node(id, advice),
             ChangeError::Unreachable(why) => {
                 Problem::not_applied(StatusCode::CONFLICT, "node_unreachable", why)

@@ -385,3 +385,26 @@ fn a_join_turns_from_a_hanging_member_to_the_next_url() {
     site.start(FOURTH, &join("node-3", FOURTH, &format!("{}:8000,http://{}", MACHINES[0], MACHINES[1])));
     site.nodes.until_logged(FOURTH, "the join is over");
 }
+
+#[test]
+fn a_node_that_died_at_the_start_of_its_join_is_removed_and_stays_out() {
+    // The leader waits for an election timeout between entering a node in the book and making it a learner.
+    let mut site = Site::with_cluster("--election-timeout-ms 2000,3000");
+    let command = join("node-3", FOURTH, MACHINES[0]);
+    site.start(FOURTH, &command);
+    let data = RealFiles::at(&site.path(MACHINES[0], "/var/lib/mini-raft"));
+    until("a book with the new node", || {
+        Remembered::read(&data).is_ok_and(|remembered| remembered.addresses.book.exists())
+    });
+    site.nodes.kill(FOURTH);
+    until("the removal", || {
+        let output = site.run(MACHINES[0], "mini-raft members --remove node-3");
+        let error = stderr(&output);
+        // After an election, a second attempt may find its work done. But no attempt may deny its own work.
+        assert!(!error.contains("is cancelled: the members are already"), "{error}");
+        output.status.success() || error.contains("already as requested")
+    });
+    site.start(FOURTH, &command);
+    site.nodes.until_logged(FOURTH, "the join is over");
+    until_voters(&mut site, MACHINES[0], &[0, 1, 2]);
+}

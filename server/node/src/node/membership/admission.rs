@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
-use mini_raft_protocol::{MembershipChange, NodeId, Term};
+use mini_raft_protocol::{Index, MembershipChange, NodeId, Term};
 
 use super::search::{AddressList, first_addresses};
 use super::{CallError, ChangeError, Coordinator, list_ids};
@@ -19,6 +19,13 @@ const RETIRED_MAX: usize = 64;
 /// Why a node with a retired disk can neither join nor move.
 pub(super) const REPLACED: &str =
     "another node has replaced this one: check --data and --id, or else keep it stopped";
+
+/// The joins that an operator's change has ended.
+pub(super) struct CancelledJoins {
+    pub(super) ids: Vec<NodeId>,
+    /// The entry that has ended them.
+    pub(super) index: Index,
+}
 
 impl Coordinator {
     /// Refuses a node that could not join with this id and this `HOST:PORT`. Changes nothing.
@@ -56,7 +63,8 @@ impl Coordinator {
             Ok(_) => {}
         }
         tracing::info!(node = %id, "{id} has joined");
-        self.end_joins(&[id]).await
+        self.end_joins(&[id]).await?;
+        Ok(())
     }
 
     fn is_registered(&self, applicant: &Applicant) -> bool {
@@ -95,7 +103,8 @@ impl Coordinator {
         let address =
             Address { authority: authority.clone(), since: book.version, disk: Some(disk), joining };
         book.nodes.insert(id, address);
-        self.commit(&book).await
+        self.commit(&book).await?;
+        Ok(())
     }
 
     /// Commits the current book again, which changes nothing, to see that the cluster can do without a voter's former
@@ -236,18 +245,19 @@ impl Coordinator {
     }
 
     /// Keeps these nodes from becoming voters by themselves, before an operator's change takes them out. The caller
-    /// holds `changing_members`. Returns those that were joining.
-    pub(super) async fn cancel_joins(&self, ids: &[NodeId]) -> Result<Vec<NodeId>, ChangeError> {
+    /// holds `changing_members`. Returns `None` if none of them was joining.
+    pub(super) async fn cancel_joins(&self, ids: &[NodeId]) -> Result<Option<CancelledJoins>, ChangeError> {
         self.confirm_leadership().await?;
         let book = self.addresses().book();
         let mut joining = ids.to_vec();
         joining.retain(|id| book.nodes.get(id).is_some_and(|address| address.joining));
-        self.end_joins(ids).await?;
-        Ok(joining)
+        let index = self.end_joins(ids).await?;
+        Ok(index.map(|index| CancelledJoins { ids: joining, index }))
     }
 
-    /// Commits an address book in which these nodes are no longer marked as joining, unless none of them is.
-    async fn end_joins(&self, ids: &[NodeId]) -> Result<(), ChangeError> {
+    /// Commits an address book in which these nodes are no longer marked as joining, unless none of them is. Returns
+    /// the index of its entry.
+    async fn end_joins(&self, ids: &[NodeId]) -> Result<Option<Index>, ChangeError> {
         let before = self.addresses().book();
         let mut book = before.clone();
         for id in ids {
@@ -256,10 +266,10 @@ impl Coordinator {
             }
         }
         if book == before {
-            return Ok(());
+            return Ok(None);
         }
         book.version += 1;
-        self.commit(&book).await
+        self.commit(&book).await.map(Some)
     }
 
     /// The next version of the book, with the nodes that only `--peers` has named so far, and without a removed node
@@ -291,9 +301,9 @@ impl Coordinator {
         book
     }
 
-    async fn commit(&self, book: &AddressBook) -> Result<(), ChangeError> {
+    async fn commit(&self, book: &AddressBook) -> Result<Index, ChangeError> {
         match self.node.write(book.encode()).await {
-            Ok(written) if matches!(written.outcome, WriteResult::Replaced { .. }) => Ok(()),
+            Ok(written) if matches!(written.outcome, WriteResult::Replaced { .. }) => Ok(written.entry.index),
             Ok(_) => Err(ChangeError::TryAgain("another change of the addresses came first")),
             Err(failure) => Err(ChangeError::BookNotCommitted(failure)),
         }

@@ -13,6 +13,8 @@ pub(crate) enum ChangeError {
     BookNotCommitted(NodeFailure),
     /// The change cannot succeed. An applicant gives up after this answer.
     Refused(String),
+    /// The configuration is already as the change asks.
+    NothingToChange,
     /// The change names a node that has no address.
     UnknownNode { id: NodeId, advice: &'static str },
     /// A node does not answer at its address as it should.
@@ -32,6 +34,7 @@ impl ChangeError {
     pub(super) fn is_refusal(&self) -> bool {
         match self {
             ChangeError::Refused(_)
+            | ChangeError::NothingToChange
             | ChangeError::Node(NodeFailure::Rejection(Rejection::Refused(Refusal::BadChange))) => true,
             ChangeError::Partial { cause, .. } => cause.is_refusal(),
             _ => false,

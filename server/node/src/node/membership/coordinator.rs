@@ -67,12 +67,12 @@ impl Coordinator {
         // A node that is taken out while it joins must not add itself again.
         let _no_join_meanwhile = self.changing_members.lock().await;
         self.status_if_known(&wanted.remove).await?;
-        let cancelled = self.cancel_joins(&leaving).await?;
+        let Some(cancelled) = self.cancel_joins(&leaving).await? else { return self.change(wanted).await };
         match self.change(wanted).await {
-            Err(error) if !cancelled.is_empty() => {
-                Err(error.after(format!("the join of {} is cancelled", list_ids(&cancelled))))
-            }
-            result => result,
+            Ok(members) => Ok(members),
+            // To end the join was all that the change needed, for example because the node was not a member yet.
+            Err(ChangeError::NothingToChange) => self.members_after(cancelled.index).await,
+            Err(error) => Err(error.after(format!("the join of {} is cancelled", list_ids(&cancelled.ids)))),
         }
     }
 
@@ -107,10 +107,15 @@ impl Coordinator {
             Err(ChangeError::Node(failure)) => return Err(self.explain(failure, &before, &change).await),
             Err(error) => return Err(error),
         };
+        self.members_after(entry.index).await
+    }
+
+    /// The answer to a change that the entry with this index has committed.
+    async fn members_after(&self, index: Index) -> Result<ChangedMembers, ChangeError> {
         let status = self.node.status().await.map_err(|failure| {
-            ChangeError::Node(failure).after(format!("the change is committed by entry {}", entry.index))
+            ChangeError::Node(failure).after(format!("the change is committed by entry {index}"))
         })?;
-        Ok(ChangedMembers { voters: status.voters, learners: status.learners, index: entry.index })
+        Ok(ChangedMembers { voters: status.voters, learners: status.learners, index })
     }
 
     /// Takes the steps of a change, and describes in `done` those that stay in effect if a later one fails.
@@ -172,7 +177,7 @@ fn bad_change(before: &ActorStatus, change: &MembershipChange) -> ChangeError {
         && remove.iter().all(|id| !before.voters.contains(id) && !before.learners.contains(id));
     let why = match named.windows(2).find(|two| two[0] == two[1]) {
         Some(twice) => format!("{} is named twice", twice[0]),
-        None if changes_nothing => "the members are already as requested".to_owned(),
+        None if changes_nothing => return ChangeError::NothingToChange,
         None => "nobody would be left to vote".to_owned(),
     };
     ChangeError::Refused(format!("{why}: nothing was changed"))
