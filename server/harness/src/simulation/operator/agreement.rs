@@ -29,6 +29,12 @@ impl Agreed {
         let configuration = Configuration::new(allowed.iter().copied());
         Agreed { configuration, book: AddressBook::default(), allowed, index }
     }
+
+    /// Whether this node is a member, or may make itself one because its join is not over.
+    pub(super) fn has_admitted(&self, id: NodeId) -> bool {
+        let is_joining = self.book.nodes.get(&id).is_some_and(|address| address.joining);
+        is_joining || self.configuration.members().contains(&id)
+    }
 }
 
 impl Operator {

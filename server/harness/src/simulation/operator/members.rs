@@ -30,16 +30,33 @@ impl Operator {
         self.join(id, machine).await
     }
 
-    /// Removes a node as soon as its join has made it a learner.
+    /// Removes a node as soon as its join has made it a learner, or even earlier.
     pub(super) async fn cancel_join(&mut self) -> Result<()> {
         let Some(id) = self.draw_free_id() else { return Ok(()) };
         self.note("job: cancel a join");
         let machine = self.clear_machine(None).await?;
         self.join(id, machine).await?;
+        if self.rng.chance(0.5) {
+            return self.interrupt_join(id, machine).await;
+        }
         while !self.read_log()?.configuration.members().contains(&id) {
             self.wait(&format!("{id} does not become a learner")).await?;
         }
         self.remove(machine).await?;
+        self.leave_behind(machine, id).await
+    }
+
+    /// Stops a node in the middle of its join, removes it, and starts it again. A removal waits for a join that is
+    /// under way, so it seldom meets an unfinished one otherwise.
+    async fn interrupt_join(&mut self, id: NodeId, machine: usize) -> Result<()> {
+        self.note("job: interrupt a join");
+        while !self.read_log()?.has_admitted(id) {
+            self.wait(&format!("{id} does not begin to join")).await?;
+        }
+        let flags = self.members[&machine].clone();
+        self.stop(machine).await?;
+        self.remove(machine).await?;
+        self.switch_on(machine, flags, REMOVED).await;
         self.leave_behind(machine, id).await
     }
 
@@ -219,7 +236,7 @@ impl Operator {
             if let Err(CallFailure::Unknown(_)) = answer {
                 self.doubtful_ids.insert(id);
             }
-            if !self.read_log()?.configuration.members().contains(&id) {
+            if !self.read_log()?.has_admitted(id) {
                 break;
             }
             match answer {

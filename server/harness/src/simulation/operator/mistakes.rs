@@ -77,10 +77,9 @@ impl Operator {
             Ok(Err(CallFailure::Unknown(_))) | Err(_) => {
                 self.doubtful_ids.insert(id);
             }
-            Ok(Err(why)) => ensure!(
-                self.read_log()?.configuration.members().contains(&id),
-                "{id} is removed, although the answer is: {why}"
-            ),
+            Ok(Err(why)) => {
+                ensure!(self.read_log()?.has_admitted(id), "{id} is removed, although the answer is: {why}");
+            }
         }
         Ok(())
     }
