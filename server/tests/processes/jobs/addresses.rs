@@ -87,8 +87,8 @@ fn a_node_that_has_moved_only_in_its_own_peers_names_the_missing_flag() {
     let mut site = Site::with_cluster("");
     let name = site.until(MACHINES[1], "a status", |_| true).cluster;
     site.nodes.kill(MACHINES[1]);
-    let moved = Site::first_start(1).replace(MACHINES[1], FOURTH).replace("0.0.0.0", FOURTH);
-    site.start(MACHINES[1], &format!("{moved} --cluster {name}"));
+    let moved = Site::first_start(1).replace(MACHINES[1], FOURTH);
+    site.start(MACHINES[1], &format!("{moved} --listen {FOURTH}:8000 --cluster {name}"));
     site.nodes.until_logged(MACHINES[1], "only --advertise-url tells it of a move");
 }
 

@@ -47,7 +47,8 @@ fn a_change_of_the_token_refuses_no_write_and_ends_what_the_old_token_began() {
     for (number, machine) in MACHINES.into_iter().enumerate() {
         // Without the end of the line, as some tools write it.
         site.done(machine, "umask 077 && tr -d '\\n' < client-token > /var/lib/client-token");
-        site.start(machine, &with_own_file(&Site::first_start(number)));
+        let start = format!("{} --client-token-file client-token", Site::first_start(number));
+        site.start(machine, &with_own_file(&start));
     }
     let nodes = MACHINES.map(|machine| site.url(machine));
     let old = http_with(&mut site, "client-token");
