@@ -7,7 +7,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use hyper::StatusCode;
 use mini_raft_cli::process::Signal;
-use mini_raft_node::client::view::{ClusterView, LostMajority, NodeAnswer};
+use mini_raft_node::client::view::{ClusterView, NodeAnswer};
 use mini_raft_node::client::{ApiRequest, Http, NodeStatus, ReportedLoading, ReportedPeer};
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
@@ -216,7 +216,7 @@ impl LocalCluster {
             }
             if deadline.ends(&view, Instant::now()) {
                 if is_down {
-                    attempt.has_lost_majority = proven_loss(&view).is_some();
+                    attempt.has_lost_majority = view.lost_majority().is_some();
                     let failed = in_words(&attempt.failed);
                     bail!("the cluster did not get ready in time: {}\n{failed}", what_is_missing(&view));
                 }
@@ -431,22 +431,18 @@ fn describe_progress(view: &ClusterView) -> String {
     }
 }
 
-/// The loss of the majority, if it is certain. Otherwise, it matters more why nodes do not answer.
-fn proven_loss(view: &ClusterView) -> Option<LostMajority> {
-    view.lost_majority().filter(|lost| *lost != LostMajority::Unproven)
-}
-
 /// Says why the cluster is not ready, for the error after a timeout.
 fn what_is_missing(view: &ClusterView) -> String {
-    if let Some(lost) = proven_loss(view) {
-        return format!("{}: {}", describe_progress(view), lost.advice());
-    }
     let silent: Vec<String> = view
         .nodes
         .iter()
         .filter_map(|node| node.status.as_ref().err().map(|why| format!("{}: {why}", node.node.id)))
         .collect();
-    if silent.is_empty() { describe_progress(view) } else { silent.join("; ") }
+    let state = if silent.is_empty() { describe_progress(view) } else { silent.join("; ") };
+    match view.lost_majority() {
+        Some(lost) => format!("{state}\n{}", lost.advice()),
+        None => state,
+    }
 }
 
 #[cfg(test)]

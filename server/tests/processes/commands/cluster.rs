@@ -4,6 +4,7 @@ use std::net::TcpListener;
 
 use mini_raft_cli::process::OsProcess;
 use mini_raft_node::client::ApiRequest;
+use mini_raft_node::client::view::LostMajority;
 use rustix::process::Signal;
 use serde_json::{Value, json};
 
@@ -236,6 +237,21 @@ fn a_node_with_a_damaged_disk_is_left_out_while_the_others_are_a_majority() {
     assert!(stderr(&output).contains("so many nodes have lost their disks"), "{}", stderr(&output));
     assert!(!processes(&test).is_empty(), "the node that still has the keys goes on running");
     test.done(&["stop"]);
+}
+
+#[test]
+fn start_leaves_the_survivor_of_a_lost_majority_running_although_a_node_is_silent() {
+    let test = TestCluster::start(5, &[]);
+    test.done(&["set", "name", "Alice"]);
+    test.all_equal();
+    test.done(&["stop"]);
+    ["node-1", "node-2", "node-3"].iter().for_each(|id| test.wipe(id));
+    let _taken = TcpListener::bind(test.url("node-4").authority()).expect("it is free");
+    let output = test.run(&["start", "--timeout", "10"]);
+    let text = stderr(&output);
+    assert_eq!(code(&output), 1, "{text}");
+    assert!(text.contains("node-4: port ") && text.contains(LostMajority::Unproven.advice()), "{text}");
+    assert!(test.runs("node-0"), "its keys can still be copied");
 }
 
 #[test]
