@@ -366,6 +366,23 @@ mod tests {
     }
 
     #[test]
+    fn the_long_log_of_a_removed_leader_hides_no_lost_majority() {
+        let leaderless = |number, commit_index, last_index, voters: &[u16]| {
+            let mut answer = node(number, "");
+            let status = answer.status.as_mut().expect("a status");
+            (status.role, status.leader) = (ReportedRole::Follower, None);
+            (status.commit_index, status.last_index) = (commit_index, last_index);
+            status.voters = voters.iter().map(|voter| format!("node-{voter}")).collect();
+            status.forgetful = last_index == 0;
+            answer
+        };
+        let removed = leaderless(0, 3, 43, &[0, 1, 2]);
+        let text = text(vec![removed, leaderless(1, 6, 6, &[1, 2]), leaderless(2, 0, 0, &[0, 1, 2])], 1000);
+        assert!(text.contains(LostMajority::DataLeft.advice()), "{text}");
+        assert!(text.lines().any(|line| line.starts_with("node-0") && line.contains("removed")), "{text}");
+    }
+
+    #[test]
     fn nodes_of_different_clusters_are_named_and_are_not_healthy() {
         let (new, old) = (r#","cluster":"new""#, r#","cluster":"old""#);
         assert!(text(vec![node(0, new), node(1, new), node(2, new)], 500).contains("healthy"));

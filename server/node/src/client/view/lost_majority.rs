@@ -3,7 +3,7 @@
 //! A node that lost its disk does not vote until a leader has admitted it again. So waiting does not help, and neither
 //! does a restart or `members --add`.
 
-use super::ClusterView;
+use super::{ClusterView, log_progress};
 use crate::client::{NodeStatus, NodeUrl};
 
 /// What is left of a cluster in which half of the voters have lost their disks.
@@ -24,10 +24,10 @@ impl LostMajority {
             LostMajority::DataLeft => {
                 "so many nodes have lost their disks that the others are not a majority. Unless the cluster has \
                  voters that these nodes do not know, nobody can be elected any more. Do not empty any data \
-                 directory. First start every node that still has its disk, and ask again. If nobody leads even \
-                 then, stop all nodes, and let `mini-raft recover` make a new cluster from the directory of a \
-                 survivor, as docs/operations.md says under \"If a majority of the disks is lost\". That loses \
-                 every write which that survivor lacks"
+                 directory. First check that each disk is mounted, start every node that still has its disk, and \
+                 ask again. If nobody leads even then, stop all nodes, and let `mini-raft recover` make a new \
+                 cluster from the directory of a survivor, as docs/operations.md says under \"If a majority of the \
+                 disks is lost\". That loses every write which that survivor lacks"
             }
             LostMajority::NoData => {
                 "so many nodes have lost their disks that the others are not a majority, and nobody can be elected \
@@ -38,9 +38,9 @@ impl LostMajority {
             }
             LostMajority::Unproven => {
                 "at least half of the voters that these nodes know have lost their disks. Unless the cluster has \
-                 other voters, nobody can be elected any more. Do not empty any data directory. Start the nodes \
-                 that do not answer, and ask again. If they are gone for good, follow docs/operations.md under \
-                 \"If a majority of the disks is lost\""
+                 other voters, nobody can be elected any more. Do not empty any data directory. Check that each \
+                 disk is mounted, start the nodes that do not answer, and ask again. If they are gone for good, \
+                 follow docs/operations.md under \"If a majority of the disks is lost\""
             }
         }
     }
@@ -56,7 +56,7 @@ impl ClusterView {
         let source = self
             .answers()
             .filter(|status| !status.voters.is_empty())
-            .max_by_key(|status| (is_survivor(status), status.last_index))?;
+            .max_by_key(|status| (is_survivor(status), log_progress(status)))?;
         // During a change of the members, an election needs a majority of the outgoing voters too.
         if !self.have_half_lost_their_disks(&source.voters)
             && !self.have_half_lost_their_disks(&source.outgoing)
