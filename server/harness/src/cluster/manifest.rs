@@ -52,6 +52,9 @@ pub struct ManifestNode {
     pub tls: bool,
     /// The node's last known process, whether or not it still runs.
     pub process: Option<OsProcess>,
+    /// Whether a process uses the node's directory, but has found no room for its pid.
+    #[serde(skip)]
+    pub(super) has_unnamed_holder: bool,
 }
 
 impl ManifestNode {
@@ -67,7 +70,7 @@ impl ManifestNode {
 
     /// Whether another program listens on the node's port.
     pub fn is_replaced(&self) -> bool {
-        !self.is_running() && self.is_port_open()
+        !self.is_running() && !self.has_unnamed_holder && self.is_port_open()
     }
 
     fn is_port_open(&self) -> bool {
@@ -90,9 +93,10 @@ impl ManifestNode {
             has_had_lock = self.pid() == Some(pid);
             OsProcess::of_pid(pid).ok().filter(OsProcess::is_running)
         });
+        self.has_unnamed_holder = has_unnamed_holder(&data);
         if holder.is_some() || has_had_lock {
             self.process = holder;
-        } else if self.is_running() && self.is_port_open() && !has_unnamed_holder(&data) {
+        } else if self.is_running() && self.is_port_open() && !self.has_unnamed_holder {
             self.process = None;
         }
     }
@@ -114,6 +118,7 @@ impl Manifest {
                 port,
                 tls: false,
                 process: None,
+                has_unnamed_holder: false,
             })
             .collect();
         Manifest { version: VERSION, cluster, formed: false, flags: Vec::new(), nodes }

@@ -28,7 +28,7 @@ impl LocalCluster {
     /// Stops every node with SIGTERM, and kills those that still run after `grace`.
     ///
     /// # Errors
-    /// If a process cannot be signalled, or still runs after SIGKILL.
+    /// If a process cannot be found or signalled, or still runs after SIGKILL.
     pub async fn stop(&mut self, grace: Duration) -> anyhow::Result<Stopped> {
         let mut stopped = Stopped::default();
         let ids: Vec<String> = self.manifest.nodes.iter().map(|member| member.id.clone()).collect();
@@ -50,6 +50,15 @@ impl LocalCluster {
                 self.ended(&id).await?;
                 stopped.stopped.retain(|other| *other != id);
                 stopped.killed.push(id);
+            }
+        }
+        for id in &stopped.not_running {
+            if self.member(id)?.has_unnamed_holder {
+                bail!(
+                    "{id} still runs, but its disk had no room to note its process: find the process that uses {}, \
+                     and send it SIGTERM",
+                    self.data_of(id).display()
+                );
             }
         }
         Ok(stopped)

@@ -13,7 +13,7 @@ use rustix::process::Signal;
 
 use super::disks::{alone, inject, large};
 use super::namespaces::run_inside;
-use crate::fixture::{BlockOn, TestCluster, copy_dir, eventually, problem, put_once, stdout, until};
+use crate::fixture::{BlockOn, TestCluster, copy_dir, eventually, problem, put_once, stderr, stdout, until};
 
 /// Writes large values to the node until it refuses one for lack of space. Adds the acknowledged ones to
 /// `acknowledged`.
@@ -297,6 +297,13 @@ fn status_and_stop_find_a_node_that_had_no_room_for_its_pid() {
         assert!(status.contains("node-0 leads"), "{status}");
         let stopped = test.done(&["stop"]);
         assert!(stopped.contains("stopped: node-0"), "{stopped}");
+
+        // Nothing records the pid of a node that somebody starts by hand.
+        test.spawn("node-0");
+        until("a status with the leader", || stdout(&test.run(&["status"])).contains("node-0 leads"));
+        let refusal = test.run(&["stop"]);
+        assert!(!refusal.status.success() && stderr(&refusal).contains("node-0 still runs"), "{refusal:?}");
+        test.kill("node-0");
     });
 }
 
