@@ -160,7 +160,7 @@ impl Syllabus {
                 self.parts_of_first_lessons(self.sheets().get(sheet).map_or(0, |(_, sheet)| sheet.after + 1))
             }
             // A teacher's lesson that introduces parts itself begins with none. Otherwise its tasks may need any.
-            Unit::Own if lesson.guide.introduced() != Parts::default() => Parts::default(),
+            Unit::Own if introduces_its_parts(lesson) => Parts::default(),
             Unit::Own if !lesson.tasks.is_empty() => Parts::ALL,
             Unit::Own | Unit::Practice(_) | Unit::Decision(_) => {
                 Parts::ALL.without(Parts::of(&[Part::Requests, Part::RequestOptions, Part::Checks]))
@@ -256,9 +256,26 @@ fn question_name(sheet: &str, name: &str) -> String {
     format!("{sheet}.{name}")
 }
 
+/// The inspector does not count: a card that selects something introduces it, without its author asking for that.
+fn introduces_its_parts(lesson: &Lesson) -> bool {
+    lesson.guide.introduced().without(Parts::of(&[Part::Inspector])) != Parts::default()
+}
+
 #[cfg(test)]
 mod tests {
-    use super::{Syllabus, subject};
+    use super::{Lesson, Part, Syllabus, Unit, subject};
+
+    #[test]
+    fn a_teachers_lesson_hides_parts_only_if_it_introduces_some_itself() {
+        let shows_timers = |field: &str| {
+            let text = include_str!("../../../docs/lessons.md").split("```").nth(1).expect("an example");
+            let text = text.trim_start_matches("json").replace(r#""when": { "leader": true } }"#, field);
+            let lesson = Lesson::from_json(&text).expect("a lesson");
+            Syllabus::default().parts_before(Unit::Own, &lesson).has(Part::Timers)
+        };
+        assert!(shows_timers(r#""when": { "leader": true }, "select": "leader" }"#));
+        assert!(!shows_timers(r#""when": { "leader": true }, "introduces": ["timers"] }"#));
+    }
 
     #[test]
     fn the_readme_lists_the_course() {
