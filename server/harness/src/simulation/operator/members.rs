@@ -142,7 +142,7 @@ impl Operator {
         Ok(())
     }
 
-    /// Moves a node and its directory to another machine. Its other flags stay.
+    /// Moves a node and its directory to another machine. Its other flags stay, unless they would mislead it.
     pub(super) async fn relocate(&mut self) -> Result<()> {
         self.note("job: move");
         let from = self.draw_member(None);
@@ -154,8 +154,19 @@ impl Operator {
             cluster.swap_disk(to, Some(disk));
         };
         self.console.ask(carry).await;
-        let flags = self.members.remove(&from).expect("it was drawn from them");
+        let mut flags = self.members[&from].clone();
+        if self.looks_like_a_move_of_all(&flags, to) {
+            flags = Flags::only(flags.id);
+        }
+        self.members.remove(&from);
         self.start_carelessly(to, Flags { advertise_url: Some(to), ..flags }).await
+    }
+
+    /// Whether a node would return to its place in a `--peers` that all members have left. It would then assume that
+    /// the whole cluster moves back, which is why the manual says to leave the list out.
+    fn looks_like_a_move_of_all(&self, flags: &Flags, to: usize) -> bool {
+        let have_all_left = self.addresses().iter().all(|address| !flags.peers.contains(address));
+        have_all_left && flags.peers.contains(&(flags.id, to))
     }
 
     /// Stops all nodes, and starts each on a newly drawn machine, often the one with which its id began.
