@@ -396,15 +396,38 @@ fn a_node_that_died_at_the_start_of_its_join_is_removed_and_stays_out() {
     until("a book with the new node", || {
         Remembered::read(&data).is_ok_and(|remembered| remembered.addresses.book.exists())
     });
+    assert_dead_joiner_is_removed(&mut site, &command);
+}
+
+#[test]
+fn a_learner_that_died_while_it_caught_up_is_removed_and_stays_out() {
+    let mut site = Site::with_cluster("");
+    for number in 0..12 {
+        site.until_done(MACHINES[0], &format!("head -c 900000 /dev/zero | mini-raft set large-{number}"));
+    }
+    let command = join("node-3", FOURTH, MACHINES[0]);
+    site.start(FOURTH, &command);
+    site.until(MACHINES[0], "a new member", |status| status.voters.len() + status.learners.len() == 4);
+    assert_dead_joiner_is_removed(&mut site, &command);
+}
+
+/// Kills node-3, which joins with this command, removes it, and starts it again.
+fn assert_dead_joiner_is_removed(site: &mut Site, command: &str) {
     site.nodes.kill(FOURTH);
     until("the removal", || {
         let output = site.run(MACHINES[0], "mini-raft members --remove node-3");
         let error = stderr(&output);
-        // After an election, a second attempt may find its work done. But no attempt may deny its own work.
-        assert!(!error.contains("is cancelled: the members are already"), "{error}");
+        // An election may interrupt an attempt, and the next one may find its work done. But the join is no obstacle.
+        for obstacle in ["the members are already", "another change"] {
+            assert!(!error.contains(&format!("is cancelled: {obstacle}")), "{error}");
+        }
         output.status.success() || error.contains("already as requested")
     });
-    site.start(FOURTH, &command);
-    site.nodes.until_logged(FOURTH, "the join is over");
-    until_voters(&mut site, MACHINES[0], &[0, 1, 2]);
+    site.start(FOURTH, command);
+    // On a busy machine, the node may have become a voter before it was killed. It then asks nobody.
+    until("the end of its join", || {
+        let log = site.nodes.log(FOURTH);
+        ["the join is over", "does not use --join", "was removed"].iter().any(|end| log.contains(end))
+    });
+    until_voters(site, MACHINES[0], &[0, 1, 2]);
 }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use mini_raft_protocol::{EntryId, Index, MembershipChange, NodeId, Refusal, RoleName};
 use tokio::sync::Mutex;
+use tokio::time::Instant;
 
 use super::{Addresses, ChangeError, Membership, list_ids};
 use crate::node::{ActorStatus, NodeFailure, NodeHandle, Rejection};
@@ -11,6 +12,8 @@ use crate::settings::{ClientToken, NodeSettings, NodeTls};
 
 /// Maximum delay on the network of the last message from a node that has died.
 const NETWORK_DELAY_MAX: Duration = Duration::from_millis(100);
+/// How long a removal waits for the change that a cancelled join has begun. By default, the core gives that up sooner.
+const JOIN_WAIT_MAX: Duration = Duration::from_secs(30);
 
 /// Carries out the changes that operators and applicants ask for. A node has one.
 pub(crate) struct Coordinator {
@@ -68,11 +71,26 @@ impl Coordinator {
         let _no_join_meanwhile = self.changing_members.lock().await;
         self.status_if_known(&wanted.remove).await?;
         let Some(cancelled) = self.cancel_joins(&leaving).await? else { return self.change(wanted).await };
-        match self.change(wanted).await {
+        match self.change_after_join(wanted).await {
             Ok(members) => Ok(members),
             // To end the join was all that the change needed, for example because the node was not a member yet.
             Err(ChangeError::NothingToChange) => self.members_after(cancelled.index).await,
             Err(error) => Err(error.after(format!("the join of {} is cancelled", list_ids(&cancelled.ids)))),
+        }
+    }
+
+    /// Makes a change once the core has ended the one that a join has begun. The core goes on waiting for a learner that
+    /// has died, and would make it a voter if it came back.
+    async fn change_after_join(&self, change: MembershipChange) -> Result<ChangedMembers, ChangeError> {
+        let deadline = Instant::now() + JOIN_WAIT_MAX;
+        loop {
+            // Each attempt begins with a pause.
+            match self.change(change.clone()).await {
+                Err(ChangeError::Node(NodeFailure::Rejection(Rejection::Refused(
+                    Refusal::ChangeUnderWay,
+                )))) if Instant::now() < deadline => {}
+                result => return result,
+            }
         }
     }
 
