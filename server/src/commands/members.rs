@@ -147,7 +147,7 @@ pub(crate) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The voters and the learners, as the leader sees them; without a leader, as the best informed node does.
+/// The voters and the learners, as the leader sees them; without a leader, as the node with the longest log does.
 async fn current_members(target: &ClusterTarget) -> anyhow::Result<(Vec<String>, Vec<String>)> {
     let view = target.view(&target.http()?).await?;
     match view.best_informed() {

@@ -157,12 +157,10 @@ impl ClusterView {
         self.undisputed().filter(|status| status.is_leader()).max_by_key(|status| status.term)
     }
 
-    /// The leader, or else the node whose log is most advanced. One that is new, or has lost its disk, knows no members
-    /// yet.
+    /// The leader, or else the node with the longest log. One that is new, or has lost its disk, knows no members yet.
     pub fn best_informed(&self) -> Option<&NodeStatus> {
-        self.leader().or_else(|| {
-            self.undisputed().max_by_key(|status| (!status.voters.is_empty(), log_progress(status)))
-        })
+        self.leader()
+            .or_else(|| self.undisputed().max_by_key(|status| (!status.voters.is_empty(), status.last_index)))
     }
 
     /// The answers without a conflict, or all if there are no such answers. The term and the members of a stray node
@@ -177,7 +175,7 @@ impl ClusterView {
         self.undisputed().map(|status| status.term).max()
     }
 
-    /// The membership of this node, as the leader sees it. Without a leader, the best informed node decides;
+    /// The membership of this node, as the leader sees it. Without a leader, the node with the longest log decides;
     /// `None` if no answering node knows the members.
     pub fn membership(&self, id: &str) -> Option<Membership> {
         let source = self.best_informed().filter(|status| status.is_leader() || !status.voters.is_empty())?;
@@ -255,12 +253,6 @@ impl ClusterView {
     pub fn answers(&self) -> impl Iterator<Item = &NodeStatus> {
         self.nodes.iter().filter_map(|node| node.status.as_ref().ok())
     }
-}
-
-/// Orders logs by how recent their members are. Length alone would mislead: a deposed leader may have a long tail of
-/// uncommitted entries, and lack a change that the others have committed since.
-fn log_progress(status: &NodeStatus) -> (u64, u64) {
-    (status.commit_index, status.last_index)
 }
 
 fn contains(ids: &[String], id: &str) -> bool {

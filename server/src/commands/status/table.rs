@@ -366,7 +366,7 @@ mod tests {
     }
 
     #[test]
-    fn the_long_log_of_a_removed_leader_hides_no_lost_majority() {
+    fn the_old_voters_of_a_removed_node_hide_no_lost_majority() {
         let leaderless = |number, commit_index, last_index, voters: &[u16]| {
             let mut answer = node(number, "");
             let status = answer.status.as_mut().expect("a status");
@@ -376,10 +376,13 @@ mod tests {
             status.forgetful = last_index == 0;
             answer
         };
-        let removed = leaderless(0, 3, 43, &[0, 1, 2]);
-        let text = text(vec![removed, leaderless(1, 6, 6, &[1, 2]), leaderless(2, 0, 0, &[0, 1, 2])], 1000);
-        assert!(text.contains(LostMajority::DataLeft.advice()), "{text}");
-        assert!(text.lines().any(|line| line.starts_with("node-0") && line.contains("removed")), "{text}");
+        // The removed node has the longer log, or has noted the higher commit index.
+        for (commit_index, last_index) in [(3, 43), (5, 5)] {
+            let removed = leaderless(0, commit_index, last_index, &[0, 1, 2]);
+            let nodes = vec![removed, leaderless(1, 4, 7, &[1, 2]), leaderless(2, 0, 0, &[0, 1, 2])];
+            let text = text(nodes, 1000);
+            assert!(text.contains(LostMajority::DataLeft.advice()), "{text}");
+        }
     }
 
     #[test]

@@ -3,7 +3,7 @@
 //! A node that lost its disk does not vote until a leader has admitted it again. So waiting does not help, and neither
 //! does a restart or `members --add`.
 
-use super::{ClusterView, log_progress};
+use super::ClusterView;
 use crate::client::{NodeStatus, NodeUrl};
 
 /// What is left of a cluster in which half of the voters have lost their disks.
@@ -52,24 +52,29 @@ impl ClusterView {
         if self.answers().any(|status| status.leader.is_some()) {
             return None;
         }
-        // Without a log, a node knows only the voters of `--peers`, which may be out of date.
-        let source = self
-            .answers()
-            .filter(|status| !status.voters.is_empty())
-            .max_by_key(|status| (is_survivor(status), log_progress(status)))?;
+        let sources = self.may_know_the_voters();
         // During a change of the members, an election needs a majority of the outgoing voters too.
-        if !self.have_half_lost_their_disks(&source.voters)
-            && !self.have_half_lost_their_disks(&source.outgoing)
-        {
+        let mut majorities = sources.iter().flat_map(|source| [&source.voters, &source.outgoing]);
+        if !majorities.any(|voters| self.have_half_lost_their_disks(voters)) {
             return None;
         }
         let asked = self.nodes.iter().map(|answer| answer.node.id.as_str());
-        let are_all_known = asked.chain(source.members()).all(|id| self.has_reported_its_log(id));
+        let members = sources.iter().flat_map(|source| source.members());
+        let are_all_known = asked.chain(members).all(|id| self.has_reported_its_log(id));
         if !are_all_known || !self.given.iter().all(|url| self.is_accounted_for(url)) {
             return Some(LostMajority::Unproven);
         }
         let has_data = self.answers().any(|status| status.last_index > 0);
         Some(if has_data { LostMajority::DataLeft } else { LostMajority::NoData })
+    }
+
+    /// The nodes whose voters may be the latest. A status does not show which log is the newest: the longest may be that
+    /// of a deposed leader, and a crash sets the commit index back.
+    fn may_know_the_voters(&self) -> Vec<&NodeStatus> {
+        let with_voters = self.answers().filter(|status| !status.voters.is_empty());
+        // Without a log, a node knows only the voters of `--peers`, which may be out of date.
+        let (survivors, others): (Vec<_>, Vec<_>) = with_voters.partition(|status| is_survivor(status));
+        if survivors.is_empty() { others } else { survivors }
     }
 
     fn have_half_lost_their_disks(&self, voters: &[String]) -> bool {
