@@ -7,7 +7,7 @@ use std::time::Duration;
 use anyhow::{Context, bail};
 use hyper::StatusCode;
 use mini_raft_cli::process::Signal;
-use mini_raft_node::client::view::{ClusterView, NodeAnswer};
+use mini_raft_node::client::view::{ClusterView, LostMajority, NodeAnswer};
 use mini_raft_node::client::{ApiRequest, Http, NodeStatus, ReportedLoading, ReportedPeer};
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
@@ -102,13 +102,22 @@ impl StartDeadline {
 struct Attempt {
     started: Vec<String>,
     failed: Vec<Failed>,
-    /// Whether the nodes with their data are not a majority. Then they keep running, and serve stale reads.
-    has_lost_majority: bool,
+    /// Set if the nodes with their data are not a majority. Then they keep running, and serve stale reads.
+    lost_majority: Option<LostMajority>,
 }
 
 impl Attempt {
     fn has_failed(&self, id: &str) -> bool {
         self.failed.iter().any(|failed| failed.id == id)
+    }
+
+    /// Only a leader disproves a lost majority. A node that answers one check too late does not.
+    fn note_lost_majority(&mut self, view: &ClusterView) {
+        if view.leader().is_some() {
+            self.lost_majority = None;
+        } else if let Some(lost) = view.lost_majority() {
+            self.lost_majority = Some(lost);
+        }
     }
 }
 
@@ -154,7 +163,7 @@ impl LocalCluster {
                 let Attempt { started, failed, .. } = attempt;
                 Ok(Started { started, failed, view, took })
             }
-            Err(error) if attempt.has_lost_majority => Err(error),
+            Err(error) if attempt.lost_majority.is_some() => Err(error),
             Err(error) => {
                 for id in &attempt.started {
                     // A node that has ended by itself cannot be signalled, which does not matter here.
@@ -201,6 +210,7 @@ impl LocalCluster {
             self.start_what_does_not_run(attempt)?;
             self.others_must_be_a_majority(attempt)?;
             let view = self.view_during(attempt, &http).await;
+            attempt.note_lost_majority(&view);
             let is_down = !view.has_ready_leader();
             let late = late(&view, &attempt.failed);
             if !is_down && late.is_empty() {
@@ -216,9 +226,9 @@ impl LocalCluster {
             }
             if deadline.ends(&view, Instant::now()) {
                 if is_down {
-                    attempt.has_lost_majority = view.lost_majority().is_some();
+                    let missing = what_is_missing(&view, attempt.lost_majority);
                     let failed = in_words(&attempt.failed);
-                    bail!("the cluster did not get ready in time: {}\n{failed}", what_is_missing(&view));
+                    bail!("the cluster did not get ready in time: {missing}\n{failed}");
                 }
                 attempt.failed.extend(late);
                 return Ok(view);
@@ -289,7 +299,8 @@ impl LocalCluster {
             self.none_has_ended()?;
             progress(&describe_progress(&view));
             if Instant::now() >= deadline {
-                bail!("the cluster did not get ready in time: {}", what_is_missing(&view));
+                let missing = what_is_missing(&view, view.lost_majority());
+                bail!("the cluster did not get ready in time: {missing}");
             }
             sleep(POLL_INTERVAL).await;
         }
@@ -432,14 +443,14 @@ fn describe_progress(view: &ClusterView) -> String {
 }
 
 /// Says why the cluster is not ready, for the error after a timeout.
-fn what_is_missing(view: &ClusterView) -> String {
+fn what_is_missing(view: &ClusterView, lost_majority: Option<LostMajority>) -> String {
     let silent: Vec<String> = view
         .nodes
         .iter()
         .filter_map(|node| node.status.as_ref().err().map(|why| format!("{}: {why}", node.node.id)))
         .collect();
     let state = if silent.is_empty() { describe_progress(view) } else { silent.join("; ") };
-    match view.lost_majority() {
+    match lost_majority {
         Some(lost) => format!("{state}\n{}", lost.advice()),
         None => state,
     }

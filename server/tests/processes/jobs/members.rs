@@ -389,7 +389,7 @@ fn a_join_turns_from_a_hanging_member_to_the_next_url() {
 #[test]
 fn a_node_that_died_at_the_start_of_its_join_is_removed_and_stays_out() {
     // The leader waits for an election timeout between entering a node in the book and making it a learner.
-    let mut site = Site::with_cluster("--election-timeout-ms 2000,3000");
+    let mut site = Site::with_cluster("--election-timeout-ms 1000,1200");
     let command = join("node-3", FOURTH, MACHINES[0]);
     site.start(FOURTH, &command);
     let data = RealFiles::at(&site.path(MACHINES[0], "/var/lib/mini-raft"));
@@ -427,7 +427,9 @@ fn assert_dead_joiner_is_removed(site: &mut Site, command: &str) {
     // On a busy machine, the node may have become a voter before it was killed. It then asks nobody.
     until("the end of its join", || {
         let log = site.nodes.log(FOURTH);
-        ["the join is over", "does not use --join", "was removed"].iter().any(|end| log.contains(end))
+        ["the join is over", "does not use --join", "this node was removed"]
+            .iter()
+            .any(|end| log.contains(end))
     });
     until_voters(site, MACHINES[0], &[0, 1, 2]);
 }
