@@ -37,6 +37,7 @@ for (const [name, storage, { number, lesson, progress, state }] of [
   ["f18b11ec", await storageOf("f18b11ec"), { ...BEGUN, number: 2, lesson: "02_committed" }],
   ["12dad978", await storageOf("12dad978"), { ...BEGUN, number: 2, lesson: "02_committed" }],
   ["4b97220c", await storageOf("4b97220c"), { ...BEGUN, number: 2, lesson: "02_committed" }],
+  ["5381b188", await storageOf("5381b188"), { ...BEGUN, number: 2, lesson: "02_committed" }],
 ]) {
   pageTest(`The storage of a released version opens whole: ${name}`, { open: false }, async ({ page, openPage }) => {
     await page.addInitScript((items) => {
@@ -64,19 +65,21 @@ for (const [name, storage, { number, lesson, progress, state }] of [
 }
 
 // In Play, three servers were crashed and the last crash was undone. In the lecture, node-3 was crashed.
-pageTest("The bookmarks of 4b97220c open with what can be redone", { open: false, firstVisit: true }, async ({ page, openPage }) => {
-  await page.addInitScript((items) => {
-    for (const [key, value] of Object.entries(items)) sessionStorage.setItem(key, value);
-  }, await storageOf("4b97220c", "session"));
-  await openPage("#view=play");
-  for (const name of ["node-0", "node-1"]) await becomes(page, name, { role: "down" });
-  assert.equal(await page.locator('[data-role="down"]').count(), 2);
-  await page.keyboard.press("Control+Shift+Z");
-  await becomes(page, "node-2", { role: "down" });
-  await page.getByRole("button", { name: /Teach by hand/ }).click();
-  await becomes(page, "node-3", { role: "down" });
-  assert.equal(await page.locator('[data-role="down"]').count(), 1);
-});
+for (const release of ["4b97220c", "5381b188"]) {
+  pageTest(`The bookmarks of ${release} open with what can be redone`, { open: false, firstVisit: true }, async ({ page, openPage }) => {
+    await page.addInitScript((items) => {
+      for (const [key, value] of Object.entries(items)) sessionStorage.setItem(key, value);
+    }, await storageOf(release, "session"));
+    await openPage("#view=play");
+    for (const name of ["node-0", "node-1"]) await becomes(page, name, { role: "down" });
+    assert.equal(await page.locator('[data-role="down"]').count(), 2);
+    await page.keyboard.press("Control+Shift+Z");
+    await becomes(page, "node-2", { role: "down" });
+    await page.getByRole("button", { name: /Teach by hand/ }).click();
+    await becomes(page, "node-3", { role: "down" });
+    assert.equal(await page.locator('[data-role="down"]').count(), 1);
+  });
+}
 
 for (const [fragment, hooks] of [
   ["#lesson=0", ["kv"]],

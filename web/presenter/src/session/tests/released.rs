@@ -141,6 +141,7 @@ fn links_show_the_same_servers_at_the_same_moment() {
     assert_same_servers(released!("f18b11ec/links.txt"), released!("f18b11ec/states.json"));
     assert_same_servers(released!("12dad978/links.txt"), released!("12dad978/states.json"));
     assert_same_servers(released!("4b97220c/links.txt"), released!("4b97220c/states.json"));
+    assert_same_servers(released!("5381b188/links.txt"), released!("5381b188/states.json"));
 }
 
 /// In Play, a prepared run and a lecture, three servers were crashed, and two of the crashes undone.
