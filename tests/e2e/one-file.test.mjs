@@ -9,7 +9,7 @@ import { pathToFileURL } from "node:url";
 
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 import { card, pageIs, proceed } from "./lesson-actions.mjs";
-import { AFTER_COMMIT, becomes, choose, frame, leader, nodes, paused, time, viewIs } from "./page-actions.mjs";
+import { AFTER_COMMIT, becomes, choose, frame, isInSight, leader, nodes, paused, time, viewIs } from "./page-actions.mjs";
 import { serveSite } from "./static-server.mjs";
 
 const folder = await mkdtemp(join(tmpdir(), "mini-raft-one-file-"));
@@ -145,4 +145,23 @@ pageTest("Share offers the file first only where a link cannot work for others",
   // Without HTTPS, a page has no service worker, and cannot compute hashes.
   await page.keyboard.press("Escape");
   await save(page);
+});
+
+pageTest("On a small laptop, Save as one file is in sight, whatever a hosted page shows", { viewport: { width: 1366, height: 650 }, open: false, allow: [/^other host: http:\/\/raft\.example/] }, async ({ page, url }) => {
+  await page.route("http://raft.example/**", async (route) => {
+    await route.fulfill({ response: await route.fetch({ url: url + new URL(route.request().url()).pathname.slice(1) }) });
+  });
+  for (const fragment of ["#s=default&t=320000", "#lesson=2.5", "#lesson=7.2", "#view=play"]) {
+    await page.goto(`http://raft.example/${fragment}`);
+    if (fragment === "#view=play") {
+      await page.getByRole("button", { name: "Teach by hand" }).click();
+      await page.getByRole("button", { name: "Crash S1" }).click();
+    }
+    await openShare(page);
+    await frame(page);
+    assert.ok(await isInSight(page.getByRole("button", { name: "Save as one file" })), fragment);
+    await page.keyboard.press("Escape");
+  }
+  const { path } = await save(page);
+  assert.match(await readFile(path, "utf8"), /<meta name="darkreader-lock">/);
 });

@@ -77,6 +77,7 @@
 <title>${asText(title)}</title>
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
+<meta name="darkreader-lock">
 <meta name="referrer" content="no-referrer">
 <script id="languages" type="application/json">${asJson(language ? [language] : [])}<\/script>
 <script id="starter" data-repository="${repository}">${starter.text}<\/script>
