@@ -101,7 +101,8 @@ pub(super) fn settings_view(scenario: &Scenario) -> SettingsView {
 /// Returns the scenario with the typed settings, or the form with an error message for each wrong one.
 pub(super) fn with_settings(scenario: &Scenario, typed: TypedSettings) -> Result<Scenario, SettingsView> {
     let paths = SETTINGS.iter().map(|setting| setting.path);
-    match scenario.with_values(paths.zip(typed.values.iter().map(String::as_str))) {
+    let values: Vec<String> = typed.values.iter().map(|value| with_decimal_point(value)).collect();
+    match scenario.with_values(paths.zip(values.iter().map(String::as_str))) {
         Ok(mut other) => {
             other.setup.without = typed.without.iter().filter_map(|name| name.parse().ok()).collect();
             if other.setup != scenario.setup {
@@ -110,6 +111,19 @@ pub(super) fn with_settings(scenario: &Scenario, typed: TypedSettings) -> Result
             Ok(other)
         }
         Err(mistakes) => Err(form_with_errors(typed, mistakes)),
+    }
+}
+
+/// Replaces a decimal comma, as in `12,5`. Other texts stay, so that an error quotes them. So does `1,500`, whose comma
+/// may separate thousands.
+fn with_decimal_point(typed: &str) -> String {
+    let Some((whole, fraction)) = typed.trim().split_once(',') else { return typed.to_owned() };
+    let is_number = |digits: &str| !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
+    let may_be_thousands = fraction.len() == 3 && whole != "0";
+    if is_number(whole) && is_number(fraction) && !may_be_thousands {
+        format!("{whole}.{fraction}")
+    } else {
+        typed.to_owned()
     }
 }
 
@@ -144,6 +158,18 @@ mod tests {
     use crate::msg::{Msg, PlaybackMsg};
     use crate::session::tests::{play_until, session};
     use crate::text::settings::{ELECTION_TIMEOUT_MAX_POSITION, ELECTION_TIMEOUT_MIN_POSITION};
+
+    #[test]
+    fn a_decimal_comma_counts_as_a_point_unless_it_may_separate_thousands() {
+        let with_least_timeout = |text: &str| {
+            let mut typed = settings_view(&scenario()).typed;
+            typed.values[ELECTION_TIMEOUT_MIN_POSITION] = text.to_owned();
+            with_settings(&scenario(), typed).ok().map(|scenario| scenario.setup)
+        };
+        assert!(with_least_timeout("162.5").is_some());
+        assert_eq!(with_least_timeout(" 162,5"), with_least_timeout("162.5"));
+        assert_eq!(with_least_timeout("162,500"), None);
+    }
 
     fn scenario() -> Scenario {
         let text = r#"{"version":1,"name":"mine","nodes":5,"until_ms":9,

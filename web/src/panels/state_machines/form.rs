@@ -87,13 +87,14 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             </label>
             <label class="request-key">
                 <span>{t!("Key")}</span>
-                <input type="text" autocomplete="off" spellcheck="false" maxlength="64" required bind:value=key/>
+                <input type="text" autocomplete="off" autocapitalize="off" spellcheck="false" maxlength="64" required bind:value=key/>
             </label>
             <label class="request-expected" hidden=move || !takes_expected()>
                 <span>{t!("Expected")}</span>
                 <input
                     type="text"
                     autocomplete="off"
+                    autocapitalize="off"
                     spellcheck="false"
                     maxlength="256"
                     placeholder=t!("no such key")
@@ -105,6 +106,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                 <input
                     type="text"
                     autocomplete="off"
+                    autocapitalize="off"
                     spellcheck="false"
                     maxlength="256"
                     bind:value=value
