@@ -76,7 +76,8 @@ pub fn start(
     on_style(prefs, restyle);
 }
 
-/// Calls `changed` when the colours or the parts of the page change, because the animated elements must be drawn again.
+/// Calls `changed` when the colours or the parts of the page change, or the browser has lost the content of its
+/// canvases. The animated elements must then be drawn again.
 fn on_style(prefs: Preferences, changed: impl Fn() + Clone + 'static) {
     for query in ["(prefers-color-scheme: dark)", "(prefers-contrast: more)", "(forced-colors: active)"] {
         if let Ok(Some(media)) = window().match_media(query) {
@@ -84,6 +85,8 @@ fn on_style(prefs: Preferences, changed: impl Fn() + Clone + 'static) {
             media.set_onchange(Some(listener.unchecked_ref()));
         }
     }
+    let restored = changed.clone();
+    browser::listen(&window(), "contextrestored", Box::new(move |_| restored()));
     let shared = use_shared();
     Effect::watch(
         move || (prefs.theme.get(), shared.parts.get(), shared.highlight.read().parts),

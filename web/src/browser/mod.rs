@@ -63,7 +63,7 @@ pub use self::worker::{WebWorker, run_worker};
 
 /// Calls `handle` with each event of this name, for as long as the target exists. It gets an event before the elements
 /// inside the target do, so that these cannot stop it.
-fn listen(target: &EventTarget, name: &str, handle: Box<dyn Fn(Event)>) {
+pub fn listen(target: &EventTarget, name: &str, handle: Box<dyn Fn(Event)>) {
     let handle = Closure::wrap(handle).into_js_value();
     let _ = target.add_event_listener_with_callback_and_bool(name, handle.unchecked_ref(), true);
 }
