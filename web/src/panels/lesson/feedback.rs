@@ -74,7 +74,7 @@ pub(super) fn Checklist(parts: Vec<PartView>) -> impl IntoView {
     })
 }
 
-fn task_part(PartView { name, state, note }: PartView) -> impl IntoView {
+fn task_part(PartView { name, state, note, .. }: PartView) -> impl IntoView {
     item(state.name(), state.spoken(), explained(name).into_any(), sentence(note), false)
 }
 

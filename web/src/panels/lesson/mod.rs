@@ -156,13 +156,19 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
         let name = state.map_or("", TaskState::name);
         (!words.is_empty()).then(|| view! { <p class="lesson-state" data-state=name>{sentence(words)}</p> })
     };
-    // Where the list of goals may be out of sight, the pinned strip repeats the next one.
+    // Where the list of goals may be out of sight, the pinned strip repeats one: that with a mistake, or else the next.
     let next_goal = move || {
-        if state.read().state != Some(TaskState::Open) || !hint.read().is_empty() {
+        if state.read().state != Some(TaskState::Open) {
             return None;
         }
-        let goal = parts.get().into_iter().find(|part| part.state == TaskState::Open)?;
-        Some(view! { <b class="next-goal" aria-hidden="true">{sentence(goal.name)}</b> })
+        let parts = parts.get();
+        let mistaken = parts.iter().find(|part| part.is_mistake);
+        if mistaken.is_none() && !hint.read().is_empty() {
+            return None;
+        }
+        let goal = mistaken.or(parts.iter().find(|part| part.state == TaskState::Open))?;
+        let remark = mistaken.map(|goal| view! { <span class="goal-remark">{sentence(&goal.note)}</span> });
+        Some(view! { <b class="next-goal" aria-hidden="true">{sentence(&goal.name)}{remark}</b> })
     };
     view! {
         <div class="details" class:task=move || is_task(view) class:remark=move || state.read().is_remark>

@@ -29,8 +29,8 @@ const WRONG_ANSWER: &[&str] = &[
 ];
 /// What the main button has selected, and above all its reason.
 const EXPLANATION: &[&str] = &[".inspector", ".inspector .why"];
-/// A hint names servers. An upright window pins it, and so has room for both.
-const HINT: &[&str] = &[".lesson-list", ".ring", ".lesson-hint"];
+/// A hint names servers, and the buttons below it. An upright window pins it, and so has room for all.
+const HINT: &[&str] = &[".lesson-list", ".ring", ".lesson-help"];
 /// The verdict on a task, and the part that says why it is lost.
 const VERDICT: &[&str] = &[".lesson-state", ".lesson [data-sign=failed]"];
 /// What an action has done to the run of a card. An upright window pins it, so that the stage stays under the finger.

@@ -22,6 +22,8 @@ pub struct PartView {
     pub state: TaskState,
     /// How things stand, or what is missing. It may be empty.
     pub note: String,
+    /// Whether the note says why something that the student has done does not count.
+    pub is_mistake: bool,
 }
 
 /// How far a task, or a part of it, has come.
@@ -96,7 +98,8 @@ pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bo
             Some(Some(given)) => text::lesson::words(unit, given).to_owned(),
             _ => name(first),
         };
-        rows.push(PartView { name, state, note: note.unwrap_or_default() });
+        let is_mistake = note.is_some() && note == mistake(row, run);
+        rows.push(PartView { name, state, note: note.unwrap_or_default(), is_mistake });
     }
     rows
 }
