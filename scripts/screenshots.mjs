@@ -144,7 +144,8 @@ async function takePicture({ name, open, only, ...options }) {
 /** Names the parts of the page. A lesson has a card and no caption, so the picture shows Play, and below its logs a lesson's card. */
 async function showParts(path) {
   const context = await newContext({ viewport: { width: 1200, height: 640 }, colorScheme: "light" });
-  const style = ".notice, .node-menu { display: none }";
+  // The picture shows the caption, although a server is selected.
+  const style = ".notice, .strip { display: none } .caption { display: contents } .caption > p { visibility: visible }";
   const play = await newPage(context);
   await openLaboratory(play);
   const faults = ["crash", "wipe", "restart"].map((action, number) => ({ at_ms: 500 + 20 * number, do: action, node: "node-4" }));

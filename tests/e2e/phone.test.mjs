@@ -48,7 +48,6 @@ pageTest("Play shows all logs, and its form and controls wait behind buttons", {
   await page.getByRole("textbox", { name: "Value" }).fill("Bergen");
   assert.ok(await isInSight(page.locator(".log-row").last()), "the form covers the logs");
   await button(page, "Send").tap();
-  await button(page, "Request").tap();
   await button(page, "Send").waitFor({ state: "hidden" });
   await play(page);
   await holds(page, "city", "Bergen");

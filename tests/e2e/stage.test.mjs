@@ -1,8 +1,8 @@
-// The stage: what one click does, and where a menu opens.
+// The stage: what one click does.
 
 import assert from "node:assert/strict";
 
-import { NODES, becomes, cutIs, frame, menu, play, showMore } from "./page-actions.mjs";
+import { NODES, becomes, cutIs, frame, play } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
 
 /** Paused before the first message, which could lie over a link. */
@@ -61,25 +61,6 @@ pageTest("In Play, the run goes on when the user acts while a message is selecte
   await page.getByRole("button", { name: "Crash node-3" }).dispatchEvent("click");
   await card.waitFor({ state: "detached" });
   await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
-});
-
-pageTest("The menu of a server covers no server, in a large window or a small one", AT_START, async ({ page }) => {
-  const covered = (menu) => {
-    const { left, right, top, bottom } = menu.getBoundingClientRect();
-    const isCovered = (body) => {
-      const { x, y, width } = body.getBoundingClientRect();
-      const [middleX, middleY] = [x + width / 2, y + width / 2];
-      return Math.hypot(Math.max(left - middleX, middleX - right, 0), Math.max(top - middleY, middleY - bottom, 0)) < width / 2;
-    };
-    return [...document.querySelectorAll(".node-body")].filter(isCovered).map((body) => body.parentNode.dataset.node);
-  };
-  for (const [width, height] of [[1366, 650], [700, 450], [390, 844]]) {
-    await page.setViewportSize({ width, height });
-    for (const name of NODES.slice(0, 3)) {
-      await showMore(page, name);
-      assert.deepEqual(await menu(page, name).evaluate(covered), [], `${name} at ${width}`);
-    }
-  }
 });
 
 pageTest("A tap on a cross between two close servers heals its link", { ...AT_START, viewport: { width: 390, height: 664 }, hasTouch: true }, async ({ page }) => {

@@ -202,7 +202,7 @@
 
   /**
    * Marks the server that the visitor taps while the page loads. A tap beside the servers takes the mark away. The
-   * program opens the menu of the marked server (web/src/browser/loading_screen.rs).
+   * program opens the strip of the marked server (web/src/browser/loading_screen.rs).
    */
   function markTappedServer(event) {
     Array.prototype.forEach.call(document.querySelectorAll(".loading-targets circle"), function (server) {

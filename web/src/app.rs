@@ -9,6 +9,7 @@ use mini_raft_presenter::msg::{Embedding, Msg, PageView, Projector, Regions, Sel
 use mini_raft_presenter::panels::experiment::view::has_experiments;
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
 use mini_raft_presenter::panels::speech::page_title;
+use mini_raft_presenter::panels::stage::strip::strip_view;
 use mini_raft_presenter::session::{Feature, Leads, Narration, PageSession};
 
 use crate::browser::{self, Connection, ServingNode, use_connection};
@@ -34,7 +35,7 @@ use crate::panels::share::Share;
 use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
 use crate::panels::speech::Speech;
-use crate::panels::stage::{CutHint, Stage};
+use crate::panels::stage::{CutHint, FocusAfterMove, Stage, Strip};
 use crate::panels::state_machines::RequestForm;
 use crate::panels::top_bar::{FrameHeader, TopBar};
 use crate::panels::typed_logs::TypedLogs;
@@ -161,7 +162,8 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     });
     provide_lesson();
     provide_counterexample();
-    let drawers = Drawers::default();
+    FocusAfterMove::provide();
+    let drawers = Drawers::new();
     // The bar grows with *More*, and the style sheet pins a strip above it.
     let foot_height = RwSignal::new(0.0);
     // A hidden frame measures 0.
@@ -215,12 +217,16 @@ fn Run() -> impl IntoView {
     let figure = use_run().view(Refresh::Event, figure);
     let has_figure = move || figure.get().is_some();
     let shows_course = move || shared.is_led_by(Leads::Course);
+    let strip = use_run().view(Refresh::Event, strip_view);
+    // Such a question hides the stage.
+    let shows_only_logs = move || figure.get() == Some(QuestionFigure::Logs);
+    let strip = Signal::derive(move || if shows_only_logs() { None } else { strip.get() });
     view! {
         <main class="run" data-figure=move || figure.get().map(QuestionFigure::name)>
-            <div class="scene">
-                <Stage attr:inert=move || figure.get() == Some(QuestionFigure::Logs)/>
+            <div class="scene" class:has-strip=move || strip.read().is_some()>
+                <Stage attr:inert=shows_only_logs/>
                 <Notice/>
-                <div class="words"><Words/></div>
+                <div class="words"><Strip view=strip/><Words/></div>
             </div>
             <Findings/>
             <div class="beside">

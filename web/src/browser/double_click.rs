@@ -1,5 +1,5 @@
-//! Lets a double click or a double tap in the course count as one click. The first click turns the page, and the second
-//! would press whatever has taken the button's place. Keys are never held back.
+//! Lets a double click or a double tap count as one click where the first one changes the page. The second would press
+//! whatever has taken the button's place. Keys are never held back.
 
 use std::cell::Cell;
 
@@ -10,8 +10,9 @@ use web_sys::{Element, Event, MouseEvent, PointerEvent};
 
 use super::listen;
 
-/// The controls that lead to another page of the course.
-const PAGE_TURNERS: &str = ".lesson-buttons .primary, .course-next, #course button, #ending button, .views a";
+/// The controls that lead to another page of the course, or close the strip or the drawer in which they stand.
+const VANISHING: &str = ".lesson-buttons .primary, .course-next, #course button, #ending button, .views a, \
+                         .strip button:not([data-repeats]), [data-drawer~=form] .request [type=submit]";
 /// The maximum time and distance between the taps of a double tap. Not every browser counts taps as it counts clicks.
 const DOUBLE_TAP_MS: f64 = 300.0;
 const DOUBLE_TAP_PX: f64 = 24.0;
@@ -20,7 +21,7 @@ const DOUBLE_TAP_PX: f64 = 24.0;
 struct Click {
     at_ms: f64,
     position: Point,
-    turns_page: bool,
+    changes_page: bool,
 }
 
 thread_local! {
@@ -33,7 +34,16 @@ pub fn ignore_second_clicks() {
     let note_pointer =
         |event: Event| IS_FINGER.set(event.unchecked_ref::<PointerEvent>().pointer_type() == "touch");
     listen(&window(), "pointerdown", Box::new(note_pointer));
+    listen(&window(), "mousedown", Box::new(|event| filter_press(event.unchecked_ref())));
     listen(&window(), "click", Box::new(|event| filter_click(event.unchecked_ref())));
+}
+
+/// Keeps the second press from selecting a word, and from moving the focus.
+fn filter_press(event: &MouseEvent) {
+    let follows_change = LAST_CLICK.get().is_some_and(|first| first.changes_page);
+    if follows_change && !IS_FINGER.get() && event.detail() == 2 {
+        event.prevent_default();
+    }
 }
 
 fn filter_click(event: &MouseEvent) {
@@ -45,7 +55,7 @@ fn filter_click(event: &MouseEvent) {
     let click = Click {
         at_ms: event.time_stamp(),
         position: Point { x: f64::from(event.client_x()), y: f64::from(event.client_y()) },
-        turns_page: target.is_some_and(|target| matches!(target.closest(PAGE_TURNERS), Ok(Some(_)))),
+        changes_page: target.is_some_and(|target| matches!(target.closest(VANISHING), Ok(Some(_)))),
     };
     let Some(first) = LAST_CLICK.get() else {
         LAST_CLICK.set(Some(click));
@@ -54,7 +64,7 @@ fn filter_click(event: &MouseEvent) {
     // A browser's own count of taps allows a distance at which the finger may mean another button.
     // Its count of clicks goes on rising for somebody who pages quickly, so only the second one is held back.
     let is_second = if IS_FINGER.get() { is_double_tap(first, click) } else { event.detail() == 2 };
-    if is_second && (first.turns_page || click.turns_page) {
+    if is_second && (first.changes_page || click.changes_page) {
         event.prevent_default();
         event.stop_propagation();
     } else {

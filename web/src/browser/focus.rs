@@ -13,7 +13,9 @@ use super::{delay, find, find_all, is_in_frame, listen, reveal};
 const STAGE: &str = ".stage-svg";
 /// For a region of the page, the element that takes the focus if one in that region disappears. Elsewhere, and if the
 /// region has disappeared too, the stage takes it.
-const FALLBACKS: [(&str, &str); 7] = [
+const FALLBACKS: [(&str, &str); 9] = [
+    (".requests", ".opens-form"),
+    (".node-menu", ".node[aria-pressed=true]"),
     ("dialog", "dialog[open]"),
     ("#branches", "#branches"),
     (".lesson", ".lesson-next"),

@@ -5,15 +5,16 @@ mod tests;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::keyboard::keys::{KeyAction, action_of_key, action_of_remote};
+use mini_raft_presenter::keyboard::keys::{KeyAction, action_of_key, action_of_remote, repeats};
 use mini_raft_presenter::keyboard::layout::latin;
 use mini_raft_presenter::msg::{BranchMsg, Msg, OddsMsg, PageView, PlaybackMsg, Selection, SelectionMsg};
 use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::session::speed::{speed_at, step_of};
 use wasm_bindgen::JsCast;
-use web_sys::KeyboardEvent;
+use web_sys::{Event, KeyboardEvent};
 
 use crate::browser;
+use crate::panels::stage::FIRST_ACTION;
 use crate::state::{
     Dialog, Dialogs, Dispatcher, Preferences, SharedViews, tab, use_dialogs, use_dispatcher, use_preferences,
     use_shared,
@@ -35,11 +36,33 @@ pub fn listen() {
     let prefs = use_preferences();
     let dialogs = use_dialogs();
     end_black_screen_by_pointer(prefs.blank);
+    browser::listen(&window(), "keydown", Box::new(ignore_repetition));
     window_event_listener_untyped("keydown", move |event| {
         // When a password manager fills in a form, it sends events with this name that are not keyboard events.
         let Ok(event) = event.dyn_into::<KeyboardEvent>() else { return };
         handle_key(&event, shared, prefs, dialogs, dispatcher);
     });
+}
+
+/// Lets a key that is held down count once, for all controls and shortcuts. It repeats only where it types or steps.
+fn ignore_repetition(event: Event) {
+    let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
+    if !event.repeat() || event.ctrl_key() || event.meta_key() {
+        return;
+    }
+    let is_in =
+        |selector| target_of(event).is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))));
+    let key = typed(event);
+    let may_repeat = match key.as_str() {
+        // In a field of one line, Enter sends a form.
+        "Enter" => is_in("textarea, [data-repeats]"),
+        " " => is_in(TEXT_FIELDS) || is_in("dialog [data-scrolls]:focus"),
+        _ => repeats(&key) || (is_character_key(&key) && is_in(TEXT_FIELDS)),
+    };
+    if !may_repeat {
+        event.prevent_default();
+        event.stop_immediate_propagation();
+    }
 }
 
 /// Gives a key press to the first of these that wants it: the black screen, undo and redo, the control with the focus,
@@ -95,9 +118,9 @@ fn handle_shortcut(
     dispatcher: Dispatcher,
 ) {
     if key == "ArrowDown" && focused_node(event).is_some() {
-        // Moves the focus into the node's menu, if it is open.
+        // Moves the focus into the node's strip, if it is open.
         event.prevent_default();
-        browser::focus(".node-menu button:not(:disabled)");
+        browser::focus(FIRST_ACTION);
         return;
     }
     let Some(action) = find_action(event, key, shared) else { return };

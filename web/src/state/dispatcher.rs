@@ -49,7 +49,7 @@ impl Dispatcher {
         self.wake.with_value(|wake| wake());
     }
 
-    /// Selects an object. For a node, this also opens its menu on the stage.
+    /// Selects an object. For a node or a message, this also opens the strip below the stage.
     pub fn select(self, selection: Selection) {
         self.send(SelectionMsg::Select(selection));
     }

@@ -10,7 +10,7 @@ use crate::browser;
 /// How a button was pressed.
 #[derive(Clone, Copy, Debug)]
 pub struct Press {
-    /// Whether a key pressed it, and not a click.
+    /// Whether a key or a screen reader pressed it, and not a pointer.
     pub by_keyboard: bool,
     /// Whether Shift was held.
     pub with_shift: bool,
@@ -20,7 +20,9 @@ pub struct Press {
 pub fn pressable(element: Element, press: impl Fn(Press) + Copy + 'static) {
     let on_click = move |event: Event| {
         let with_shift = event.dyn_ref().is_some_and(MouseEvent::shift_key);
-        press(Press { by_keyboard: false, with_shift });
+        // `detail` counts the clicks of a pointer.
+        let by_keyboard = event.is_trusted() && event.unchecked_ref::<MouseEvent>().detail() == 0;
+        press(Press { by_keyboard, with_shift });
     };
     let on_key = move |event: Event| {
         let key: &KeyboardEvent = event.unchecked_ref();
@@ -65,16 +67,11 @@ fn presses(event: &KeyboardEvent) -> bool {
 /// Moves the focus to a node whose digit was pressed. The space bar still plays and pauses the run then, because it
 /// activates only elements that were reached with Tab.
 pub fn focus_by_digit(node: u32) {
-    focus_node(node);
+    browser::focus(&format!("[data-node=\"node-{node}\"]"));
     if let Some(element) = document().active_element() {
         // This fails only for an invalid attribute name.
         let _ = element.set_attribute("data-focus", "digit");
     }
-}
-
-/// Moves the focus to a node.
-pub fn focus_node(node: u32) {
-    browser::focus(&format!("[data-node=\"node-{node}\"]"));
 }
 
 pub fn target_of(event: &Event) -> Option<Element> {

@@ -61,6 +61,11 @@ pub enum News {
     },
     /// The user has dropped a message.
     Dropped(DroppedMessage),
+    /// The user has held, released, duplicated or delayed the message with this id.
+    Handled {
+        message: u64,
+        how: Handling,
+    },
     /// A leader has begun to transfer its leadership.
     Transfer {
         from: NodeId,
@@ -154,6 +159,15 @@ pub enum DroppedMessage {
     Replication,
     /// Any other message, or one that the page no longer remembers.
     Other,
+}
+
+/// What the user has done to a message that stays in flight.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Handling {
+    Held,
+    Released,
+    Duplicated,
+    Delayed(Micros),
 }
 
 impl News {
@@ -329,6 +343,10 @@ fn of_command(command: &Command, event: &Event, world: &World, past: Past) -> Op
         },
         Command::Snapshot { .. } => News::SnapshotTaken { node: event.node? },
         Command::Drop(filter) if filter.id.is_some() => News::Dropped(dropped_message(event, past)),
+        Command::Hold(filter) => News::Handled { message: filter.id?, how: Handling::Held },
+        Command::Release(filter) => News::Handled { message: filter.id?, how: Handling::Released },
+        Command::Duplicate(filter) => News::Handled { message: filter.id?, how: Handling::Duplicated },
+        Command::Delay { filter, by } => News::Handled { message: filter.id?, how: Handling::Delayed(*by) },
         _ => return None,
     })
 }

@@ -81,7 +81,7 @@ impl MenuItem {
         }
     }
 
-    /// What an action on a node does, in a few words that need no knowledge of Raft. Empty for an action on a message.
+    /// What the action does, in a few words that need no knowledge of Raft.
     pub fn plain_words(&self) -> &'static str {
         match self.msg {
             ClusterMsg::Crash(_) => t!("switch it off"),
@@ -109,6 +109,14 @@ impl MenuItem {
             ClusterMsg::Member { change: MemberChange::Learn, .. } => t!("gets the log, no vote"),
             // Translators: the line below "Remove".
             ClusterMsg::Member { change: MemberChange::Remove, .. } => t!("from the cluster"),
+            // Translators: the line below "Drop", about a message.
+            ClusterMsg::Drop(_) => t!("it never arrives"),
+            // Translators: the line below "Hold", about a message.
+            ClusterMsg::Hold(_) => t!("until you release it"),
+            // Translators: the line below "Release", about a message.
+            ClusterMsg::Release(_) => t!("it travels on"),
+            ClusterMsg::Duplicate(_) => t!("it arrives twice"),
+            ClusterMsg::Delay { .. } => t!("it arrives later"),
             _ => "",
         }
     }

@@ -84,6 +84,13 @@ pub fn action_of_key(key: &str, digits: &[u32], focused: Option<u32>) -> Option<
     }
 }
 
+/// Whether a key that is held down acts again and again. Keys that step do. A switch would flicker, and an action would
+/// hit whatever comes next.
+pub fn repeats(key: &str) -> bool {
+    let is_character = key.chars().count() == 1;
+    if is_character { "mMnNqQeEgG+=-".contains(key) } else { !matches!(key, "Enter" | "Escape") }
+}
+
 fn action_of_letter(key: char, focused: Option<u32>) -> Option<KeyAction> {
     if let Some(overlay) = Overlay::ALL.into_iter().find(|overlay| overlay.letter() == key) {
         return Some(KeyAction::Toggle(overlay));

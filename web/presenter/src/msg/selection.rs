@@ -11,8 +11,10 @@ pub enum SelectionMsg {
     Follow(Follow),
     /// Selects the next or the previous message in flight. After the last one comes the first.
     StepMessage(Direction),
-    /// Closes the menu of the selected node.
-    CloseMenu,
+    /// Opens the strip for the messages that wait on the link with this name, in a run by hand.
+    ShowWaiting(String),
+    /// Says that the user has chosen one of the strip's actions.
+    LeaveStrip,
     /// Moves to this moment, pauses there, and selects an event.
     JumpToEvent {
         /// The moment, in microseconds of simulated time.

@@ -5,7 +5,7 @@
 //!
 //! What concerns several parts is here, in `cluster` (faults and requests), `by_hand` (moves), `open` (files and links),
 //! `go` (from place to place), `replaced_runs` (Undo after *Start over*), `navigation` (reload and Back),
-//! `views` (Play, Learn and the laboratory), `screen` (what is shown), `faq` (common
+//! `views` (Play, Learn and the laboratory), `screen` (what is shown), `strip` (when it closes), `faq` (common
 //! questions) and `queries` (what panels ask).
 
 mod bookmark;
@@ -40,6 +40,7 @@ mod selection;
 mod settings;
 mod share;
 pub mod speed;
+mod strip;
 #[cfg(test)]
 mod tests;
 mod view_options;
@@ -68,7 +69,7 @@ pub use self::player::{
 pub use self::recording::RecordingLoader;
 pub use self::run::ActiveRun;
 pub use self::screen::{Feature, Leads, Narration, RunKind, Screen};
-pub use self::selection::SelectionState;
+pub use self::selection::{SelectionState, StripSubject};
 pub use self::settings::SettingsView;
 use self::settings::settings_view;
 pub use self::share::{PageFile, ShareView};
@@ -111,6 +112,7 @@ pub struct PageSession {
     pub outbox: Outbox,
     branching: Branching,
     refused_move: Option<by_hand::Refused>,
+    sent_requests: u64,
     story: Story,
     chosen_view: PageView,
     projector: Projector,
@@ -141,6 +143,7 @@ impl PageSession {
             outbox: Outbox::default(),
             branching: Branching::default(),
             refused_move: None,
+            sent_requests: 0,
             story: Story::default(),
             chosen_view: PageView::Laboratory,
             projector: Projector::Off,
@@ -166,6 +169,7 @@ impl PageSession {
         if matches!(msg, Msg::Playback(Play | TogglePlay)) {
             self.release_story();
         }
+        let closes_strip = self.closes_strip(&msg);
         if moves_forward(&msg)
             && let Some(moment) = self.moment_of_question_ahead()
         {
@@ -176,6 +180,9 @@ impl PageSession {
             self.player.notices.refuse(text::lesson::CLUSTER_OF_QUESTION.get());
         } else {
             self.handle(msg);
+        }
+        if closes_strip {
+            self.close_strip();
         }
         self.propagate();
         self.leave_key_moment_to_caption();
@@ -222,6 +229,7 @@ impl PageSession {
             }
             if self.player.is_playing() && pause == Some(self.run().now()) {
                 self.player.pause_at_key_moment();
+                self.propagate();
                 return;
             }
             if out_of_time() {
@@ -333,10 +341,7 @@ impl PageSession {
                 self.selection.update(msg, player, self.view_options.event_filter);
                 self.course.on_select(self.selection.current(), player);
             }
-            Msg::Cluster(msg) => {
-                self.change_cluster(&msg);
-                self.deselect_message_in_play();
-            }
+            Msg::Cluster(msg) => self.change_cluster(&msg),
             Msg::Branch(msg) => self.branching.update(msg, player),
             Msg::ByHand(msg) => self.update_by_hand(msg),
             Msg::Library(msg) => self.update_library(msg),
@@ -459,10 +464,14 @@ impl PageSession {
             self.keep_present_in_diagram();
         }
         self.selection.on_changes(&changes, &mut self.player);
-        // A lesson selects something to explain it, so the menu of actions stays closed.
+        // The strip would hide such a notice.
+        if self.player.notices.take_urgent() {
+            self.close_strip();
+        }
+        // A lesson selects something to explain it, so the strip stays closed.
         if let Some(selection) = self.course.take_selection() {
             self.selection.select(selection, &mut self.player);
-            self.selection.close_menu();
+            self.selection.close_strip(&mut self.player);
         }
         // These three explain a violation themselves, so the break-point must not interrupt them.
         self.player.breakpoints.ignores_violations =

@@ -1,12 +1,12 @@
 //! What panels ask of the session: shortcuts to the run, and answers that need several parts.
 
-use mini_raft_core::sim::{Flight, World};
+use mini_raft_core::sim::{EventKind, Flight, World};
 use mini_raft_core::timeline::{BranchId, Timeline};
 use mini_raft_course::faq::Control;
 use mini_raft_course::parts::Part;
 
 use super::cluster::commands;
-use super::{ActiveRun, Case, PageSession};
+use super::{ActiveRun, Case, PageSession, StripSubject};
 use crate::analysis::Analysis;
 use crate::cluster_view::menu::{MenuView, menu_view};
 use crate::cluster_view::nodes::{StageView, stage_view};
@@ -14,7 +14,9 @@ use crate::cluster_view::run_source::RunSource;
 use crate::history::past_events::Past;
 use crate::i18n::is_translated;
 use crate::msg::{ClusterMsg, Comparison, Selection};
+use crate::stage_layout::messages_in_flight::{MessageShape, Vocabulary, message_style};
 use crate::text::Names;
+use crate::text::labels::plain_words;
 use crate::tr;
 
 impl PageSession {
@@ -55,6 +57,41 @@ impl PageSession {
     pub fn selected_flight(&self) -> Option<&Flight> {
         let Selection::Message(id) = self.selection.current() else { return None };
         self.world().flight(id)
+    }
+
+    /// The kind of words that the labels of messages have.
+    pub fn vocabulary(&self) -> Vocabulary {
+        if self.screen().parts.has(Part::Laboratory) {
+            Vocabulary::Laboratory
+        } else if self.course.open().is_some() {
+            Vocabulary::Lesson
+        } else {
+            Vocabulary::Play
+        }
+    }
+
+    /// Returns the labels of a message that is in flight, or has just ended. The longest comes first.
+    pub(crate) fn labels_of(&self, id: u64) -> Vec<String> {
+        let world = self.world();
+        let flight = world.flight(id);
+        let (from, to, payload) = match flight {
+            Some(flight) => (&flight.from, &flight.to, &flight.payload),
+            None => match self.past().end_of(id).map(|end| &end.kind) {
+                Some(
+                    EventKind::Deliver { from, to, payload, .. } | EventKind::Drop { from, to, payload, .. },
+                ) => (from, to, payload),
+                _ => return Vec::new(),
+            },
+        };
+        let names = self.names();
+        let answer = flight.and_then(|flight| self.analysis().answer_in_flight(flight));
+        let style = message_style(world, &names, from, to, payload, answer);
+        if style.words.is_none() {
+            // The stage draws a heartbeat without its words.
+            return vec![plain_words(world, &names, payload)];
+        }
+        let words = |pill| if let MessageShape::Pill { words, .. } = pill { Some(words) } else { None };
+        style.pills(self.vocabulary()).into_iter().filter_map(words).collect()
     }
 
     /// Whether the page shows the run of the open lesson.
@@ -150,10 +187,7 @@ impl PageSession {
 
     /// The menu of the selected node, while it is open.
     pub fn menu(&self) -> Option<MenuView> {
-        if self.message_log().is_some() {
-            return None;
-        }
-        let node = self.selection.node_with_menu()?;
+        let StripSubject::Server(node) = *self.selection.strip()? else { return None };
         let mut menu = self.menu_of(node)?;
         for item in &mut menu.items {
             if let Some(why_not) = self.course.why_forbidden(self.run(), &commands(&item.msg, self.world())) {

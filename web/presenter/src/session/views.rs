@@ -4,8 +4,8 @@ use mini_raft_core::time::Micros;
 
 use super::player::pace;
 use super::speed::SPEED_DEFAULT;
-use super::{Feature, NoticeView, PageSession, Tone, play_scenario};
-use crate::msg::{PageView, Place, Selection};
+use super::{NoticeView, PageSession, Tone, play_scenario};
+use crate::msg::{PageView, Place};
 use crate::t;
 
 impl PageSession {
@@ -82,15 +82,6 @@ impl PageSession {
             self.go_to_play(view);
         }
         self.propagate();
-    }
-
-    /// Closes the card of a message in Play. It has paused the run, so an action would seem to have no effect.
-    pub(super) fn deselect_message_in_play(&mut self) {
-        if self.screen().has(Feature::MessageDetails)
-            && matches!(self.selection.current(), Selection::Message(_))
-        {
-            self.selection.select(Selection::Nothing, &mut self.player);
-        }
     }
 
     /// Shows the home of Learn. There, the run of a lesson or an answer would bring its own card, so the page goes to

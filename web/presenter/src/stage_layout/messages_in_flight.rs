@@ -76,11 +76,12 @@ pub struct MessageWords {
 }
 
 /// Which words the messages on a stage use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Vocabulary {
     /// Only everyday words, because terms and indexes may not be introduced yet.
     Lesson,
     /// Everyday words, except where they say too little: for several entries, and for their refusal.
+    #[default]
     Play,
     Laboratory,
 }

@@ -11,9 +11,9 @@ use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::safety::guarantees_hold;
 
 use super::labels::full_stop;
-use super::{literals, names, refusal, sentences, server, tally, vote};
+use super::{literals, names, refusal, sentences, server, span, tally, vote};
 use crate::analysis::links::{has_cuts, has_total_loss};
-use crate::analysis::news::{CommitKind, DroppedMessage, News};
+use crate::analysis::news::{CommitKind, DroppedMessage, Handling, News};
 use crate::analysis::reads::ReadAnswer;
 use crate::analysis::request_wait::Wait;
 use crate::analysis::role::is_deposed;
@@ -272,6 +272,19 @@ fn dropped(message: DroppedMessage) -> String {
     }
 }
 
+/// Confirms an action on a message, as the list of events does. `label` has the words on that message, if they are known.
+pub(crate) fn handled(how: Handling, label: Option<String>) -> String {
+    let messages = label.map_or_else(|| tr!("The message"), |words| format!("“{words}”"));
+    full_stop(&match how {
+        Handling::Held => trn!("{messages} is held back", "{messages} are held back", 1),
+        Handling::Released => trn!("{messages} is released", "{messages} are released", 1),
+        Handling::Duplicated => trn!("{messages} is sent twice", "{messages} are sent twice", 1),
+        Handling::Delayed(by) => {
+            trn!("{messages} is delayed by {time}", "{messages} are delayed by {time}", 1, time = span(by))
+        }
+    })
+}
+
 fn is_old_leader(world: &World, id: NodeId) -> bool {
     world.machine(id).and_then(Machine::node).is_some_and(|node| is_deposed(world, node))
 }
@@ -336,6 +349,7 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
         News::Healed { link: None } if may_cite_rule => tr!("The links heal, and messages flow again."),
         News::Healed { link: None } => tr!("The links heal."),
         News::Dropped(message) => dropped(message),
+        News::Handled { how, .. } => handled(how, None),
         News::Transfer { from, to } => {
             full_stop(&tr!("{node} begins to hand leadership to {to}", node = from))
         }

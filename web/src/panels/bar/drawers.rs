@@ -2,22 +2,42 @@
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::session::Leads;
+use mini_raft_presenter::session::{Leads, PageSession};
 use mini_raft_presenter::t;
 use web_sys::Event;
 
 use crate::browser;
-use crate::state::use_shared;
+use crate::state::{Refresh, effect, use_run, use_shared};
 use crate::ui::{Glyph, target_of, tool_face};
 
-/// Which drawers are open. Using a drawer never closes it, because a second tap would hit what lies below.
-#[derive(Clone, Copy, Default)]
+/// Which drawers are open. Using *More* never closes it, because a second tap would hit what lies below.
+#[derive(Clone, Copy)]
 pub struct Drawers {
     form: RwSignal<bool>,
     controls: RwSignal<bool>,
 }
 
 impl Drawers {
+    /// The form hides what tells of a request, and the remarks of a lesson. So a request that was sent closes it, and so
+    /// does the lesson's next page.
+    pub fn new() -> Drawers {
+        let run = use_run();
+        let form = RwSignal::new(false);
+        let sent_requests = run.view(Refresh::Event, PageSession::sent_requests);
+        let page = run.view(Refresh::Event, |session| {
+            session.course.open().map(|open| (open.title().to_owned(), open.attempt.position()))
+        });
+        effect(move || {
+            sent_requests.with(|_| ());
+            page.with(|_| ());
+            if form.get_untracked() {
+                form.set(false);
+                browser::reveal_stage();
+            }
+        });
+        Drawers { form, controls: RwSignal::new(false) }
+    }
+
     /// Returns the value of `data-drawer`.
     pub fn names(self) -> Option<&'static str> {
         match (self.form.get(), self.controls.get()) {

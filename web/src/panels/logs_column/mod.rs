@@ -107,7 +107,7 @@ fn Headline() -> impl IntoView {
     }
 }
 
-/// Adds a new server, where the members can be changed. All other changes are in the menu of a server.
+/// Adds a new server, where the members can be changed. All other changes are in the strip of a server.
 #[component]
 fn AddServerButton() -> impl IntoView {
     let dispatcher = use_dispatcher();

@@ -96,6 +96,7 @@ pub fn Steps(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
                 class="tool rare"
                 type="button"
                 aria-label=t!("Step back")
+                data-repeats=""
                 title=t!("Step back (left arrow)")
                 disabled=move || !can_step_back.get()
                 on:click=move |_| dispatcher.send(PlaybackMsg::StepBack)
@@ -106,6 +107,7 @@ pub fn Steps(#[prop(into)] clock: Signal<ClockView>) -> impl IntoView {
                 class="tool rare"
                 type="button"
                 aria-label=t!("Step forward")
+                data-repeats=""
                 title=t!("Step forward (right arrow)")
                 on:click=move |_| dispatcher.send(PlaybackMsg::StepForward)
             >

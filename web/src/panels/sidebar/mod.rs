@@ -51,11 +51,16 @@ fn Panels() -> impl IntoView {
             open.set(tab::EVENTS.to_owned());
         }
     });
-    follow_selection(open);
+    let has_chosen_inspector = StoredValue::new(*open.read_untracked() == tab::INSPECTOR);
+    follow_selection(open, has_chosen_inspector);
+    let choose = Callback::new(move |name: &'static str| {
+        has_chosen_inspector.set_value(name == tab::INSPECTOR);
+        open.set(name.to_owned());
+    });
     view! {
         <aside class="side" lang="en" aria-label="Panels">
             <EnglishNote/>
-            <Tabs open/>
+            <Tabs open choose/>
             {PANELS
                 .iter()
                 .map(|&Panel { name, body, .. }| {
@@ -83,27 +88,35 @@ fn Panels() -> impl IntoView {
 }
 
 /// Opens the inspector in place of the events when the user selects something. Any other panel stays, because the user
-/// has chosen to watch it. When the selection ends, the inspector gives way to the panel that was open before.
-fn follow_selection(open: RwSignal<String>) {
+/// has chosen to watch it. When the selection ends, the inspector gives way to the panel that was open before. So it
+/// does after an action of the strip, whose effect the story tells, unless the user has chosen the inspector's tab.
+fn follow_selection(open: RwSignal<String>, has_chosen_inspector: StoredValue<bool>) {
     let run = use_run();
     let inspections = run.view(Refresh::Event, |session| session.selection.inspections());
+    let actions = run.view(Refresh::Event, |session| session.selection.strip_actions());
     let has_selection = run.view(Refresh::Event, |session| session.selection.current() != Selection::Nothing);
     let before = StoredValue::new(tab::EVENTS.to_owned());
     effect(move || {
         if *open.read() != tab::INSPECTOR {
             before.set_value(open.get());
+            has_chosen_inspector.set_value(false);
         }
     });
     // What was selected in another view opens nothing.
-    let seen = StoredValue::new((inspections.get_untracked(), has_selection.get_untracked()));
+    let seen = StoredValue::new((
+        inspections.get_untracked(),
+        actions.get_untracked(),
+        has_selection.get_untracked(),
+    ));
     effect(move || {
-        let (seen_inspections, had_selection) = seen.get_value();
-        seen.set_value((inspections.get(), has_selection.get()));
+        let (seen_inspections, seen_actions, had_selection) = seen.get_value();
+        seen.set_value((inspections.get(), actions.get(), has_selection.get()));
         let is_chosen = has_selection.get() && inspections.get() != seen_inspections;
         let has_ended = had_selection && !has_selection.get();
-        if is_chosen && *open.read_untracked() == tab::EVENTS {
+        let has_acted = actions.get() != seen_actions && !has_chosen_inspector.get_value();
+        if is_chosen && !has_acted && *open.read_untracked() == tab::EVENTS {
             open.set(tab::INSPECTOR.to_owned());
-        } else if has_ended && *open.read_untracked() == tab::INSPECTOR {
+        } else if (has_ended || has_acted) && *open.read_untracked() == tab::INSPECTOR {
             open.set(before.get_value());
         }
     });
@@ -111,7 +124,7 @@ fn follow_selection(open: RwSignal<String>) {
 
 /// The row of tabs. `open` is the name of the open panel. The arrow keys, Home and End open another one.
 #[component]
-fn Tabs(open: RwSignal<String>) -> impl IntoView {
+fn Tabs(open: RwSignal<String>, choose: Callback<&'static str>) -> impl IntoView {
     let shared = use_shared();
     // The tab *Data* would only repeat a table that has all keys. It stays for as long as it is open.
     let is_offered = move |name: &str| {
@@ -119,7 +132,7 @@ fn Tabs(open: RwSignal<String>) -> impl IntoView {
         name != tab::STATE || !is_repeated || *open.read() == name
     };
     let on_key = move |event: KeyboardEvent| {
-        let names: Vec<&str> =
+        let names: Vec<&'static str> =
             PANELS.iter().map(|panel| panel.name).filter(|name| is_offered(name)).collect();
         let here = names.iter().position(|name| *name == *open.read_untracked()).unwrap_or(0);
         let next = match event.key().as_str() {
@@ -131,7 +144,7 @@ fn Tabs(open: RwSignal<String>) -> impl IntoView {
         };
         event.prevent_default();
         event.stop_propagation();
-        open.set(names[next].to_owned());
+        choose.run(names[next]);
         browser::focus(&format!("#{}", tab_id(names[next])));
     };
     // On a narrow page, not all tabs fit. The open one stays visible, also after the page was loaded again.
@@ -147,13 +160,13 @@ fn Tabs(open: RwSignal<String>) -> impl IntoView {
     });
     view! {
         <div class="tabs" role="tablist" aria-label="Panels" on:keydown=on_key node_ref=row>
-            {PANELS.iter().map(|panel| view! { <Tab panel open attr:hidden=move || !is_offered(panel.name)/> }).collect_view()}
+            {PANELS.iter().map(|panel| view! { <Tab panel open choose attr:hidden=move || !is_offered(panel.name)/> }).collect_view()}
         </div>
     }
 }
 
 #[component]
-fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
+fn Tab(panel: &'static Panel, open: RwSignal<String>, choose: Callback<&'static str>) -> impl IntoView {
     let is_inspector = panel.name == tab::INSPECTOR;
     // The inspector's tab is named after what is selected.
     let selected = use_run().view(Refresh::Text, move |session| {
@@ -165,8 +178,8 @@ fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
         if selected.is_empty() { panel.label.to_owned() } else { selected }
     };
     let is_open = move || *open.read() == panel.name;
-    let choose = move |_| {
-        open.set(panel.name.to_owned());
+    let press = move |_| {
+        choose.run(panel.name);
         // On a phone, the panel begins below the screen.
         if browser::page_scrolls()
             && let Some(element) = document().get_element_by_id(&panel_id(panel.name))
@@ -183,7 +196,7 @@ fn Tab(panel: &'static Panel, open: RwSignal<String>) -> impl IntoView {
             aria-selected=move || is_open().to_string()
             tabindex=move || if is_open() { "0" } else { "-1" }
             title=move || is_inspector.then(|| named(&label()))
-            on:click=choose
+            on:click=press
         >
             {move || sentence(label())}
         </button>

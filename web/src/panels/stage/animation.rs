@@ -40,7 +40,7 @@ pub struct Animation {
     highlighted: Parts,
     /// Whether a finger can touch the stage at any time.
     has_touch: bool,
-    is_lesson: bool,
+    vocabulary: Vocabulary,
     /// Whether a click goes through a flying message to the link below it.
     passes_clicks: bool,
     /// The elements of the messages in flight, sorted by the messages' ids.
@@ -59,9 +59,8 @@ pub struct Animation {
 /// Returns how the servers move when the layout gives them new places. They wait while the mouse points at something
 /// that would move away under it.
 pub fn movement() -> Movement {
-    let pointed_at = ".ring :is(.lit, .popover:hover)";
     // After a touch, an element stays hovered although no finger is there.
-    if media_matches("(hover: hover)") && matches!(document().query_selector(pointed_at), Ok(Some(_))) {
+    if media_matches("(hover: hover)") && matches!(document().query_selector(".ring .lit"), Ok(Some(_))) {
         Movement::Hold
     } else if prefers_reduced_motion() {
         Movement::Jump
@@ -97,7 +96,7 @@ impl Animation {
         };
         let geometry = &session.player.stage.geometry;
         let is_playing = session.player.is_playing();
-        self.is_lesson = session.course.open().is_some();
+        self.vocabulary = session.vocabulary();
         self.passes_clicks = is_playing && session.may_cut_links();
         self.kept_clear = if is_playing { Vec::new() } else { crosses_and_crowns(&session.stage()) };
         self.begin_picture(geometry);
@@ -209,20 +208,10 @@ impl Animation {
         labels.keep_clear(&self.kept_clear);
         Placer {
             labels,
-            vocabulary: self.vocabulary(),
+            vocabulary: self.vocabulary,
             scale: geometry.text_scale(),
             is_playing,
             is_crowded: with_words > LABELS_MAX,
-        }
-    }
-
-    fn vocabulary(&self) -> Vocabulary {
-        if self.parts.has(Part::Laboratory) {
-            Vocabulary::Laboratory
-        } else if self.is_lesson {
-            Vocabulary::Lesson
-        } else {
-            Vocabulary::Play
         }
     }
 

@@ -86,18 +86,31 @@ fn NetworkTools() -> impl IntoView {
     }
 }
 
-/// Says how to cut links, which have no button.
+/// Says how to act on links and messages, which have no buttons.
 #[component]
 pub fn CutHint() -> impl IntoView {
     let shared = use_shared();
+    let run = use_run();
+    let is_real = run.view(Refresh::Event, |session| session.run().is_recording());
+    let has_held = run.view(Refresh::Event, |session| session.world().flights().any(|flight| flight.held()));
     let words = move || {
-        if shared.is_drawing.get() {
-            t!("Draw a line now")
-        } else if browser::media_matches("(pointer: coarse)") {
-            t!("Tap a link between two servers to cut it.")
+        let (by_finger, by_mouse) = if shared.is_drawing.get() {
+            return t!("Draw a line now");
+        } else if is_real.get() {
+            // Nobody can act on a message of real servers.
+            (
+                t!("Tap a link between two servers to cut it."),
+                t!("Click a link between two servers to cut it."),
+            )
+        } else if has_held.get() {
+            (t!("Tap the held message to release it."), t!("Click the held message to release it."))
         } else {
-            t!("Click a link between two servers to cut it.")
-        }
+            (
+                t!("Tap a link to cut it, or pause and tap a message."),
+                t!("Click a link to cut it, or pause and click a message."),
+            )
+        };
+        if browser::media_matches("(pointer: coarse)") { by_finger } else { by_mouse }
     };
     let is_possible = Memo::new(move |_| may_split(shared) && shared.stage.read().nodes.len() > 1);
     view! { <p class="cut-hint">{move || is_possible.get().then(words)}</p> }

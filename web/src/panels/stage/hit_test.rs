@@ -11,7 +11,7 @@ use web_sys::Element;
 use super::lanes;
 use crate::browser::find_all;
 
-/// Selects the drawing and its buttons, but not the menus and cards that may lie over them.
+/// Selects the drawing and its buttons, but not what may lie over them.
 pub(super) const STAGE_PARTS: &str = ".stage-svg, .power";
 /// Selects everything that the user can press on the stage.
 pub(super) const TARGETS: &str = ".lane, .message, .node, .power, .waiting [role=button]";

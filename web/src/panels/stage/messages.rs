@@ -10,6 +10,7 @@ use mini_raft_presenter::stage_layout::messages_in_flight::{MessageShape, Messag
 use web_sys::{Element, MouseEvent};
 
 use super::canvas::Sprite;
+use crate::browser;
 use crate::state::{use_dispatcher, use_shared};
 use crate::ui::target_of;
 
@@ -27,6 +28,9 @@ pub(super) fn Messages() -> impl IntoView {
     let select = move |click: MouseEvent| {
         if let Some(id) = target_of(&click).as_ref().and_then(message_id) {
             dispatcher.select(Selection::Message(id));
+            if click.is_trusted() {
+                browser::focus_once_drawn(".message-card");
+            }
         }
     };
     view! {

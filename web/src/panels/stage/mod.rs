@@ -8,9 +8,7 @@ mod hit_test;
 mod lanes;
 mod lasso;
 mod lease;
-mod message_card;
 mod messages;
-mod node_menu;
 mod nodes;
 mod note;
 mod pictures;
@@ -18,6 +16,7 @@ mod pointer;
 mod power;
 mod sprite;
 mod still;
+mod strip;
 #[cfg(test)]
 mod tests;
 mod waiting;
@@ -30,9 +29,8 @@ use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection};
 use mini_raft_presenter::panels::stage::badge::badges;
 use mini_raft_presenter::panels::stage::drawing::{Drawing, drawing};
 use mini_raft_presenter::panels::stage::labels::crosses_and_crowns;
-use mini_raft_presenter::panels::stage::view::{LinksView, links_view, message_view};
-use mini_raft_presenter::panels::stage::waiting::{WaitingLink, stacks, waiting_links};
-use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::panels::stage::view::{LinksView, links_view};
+use mini_raft_presenter::panels::stage::waiting::{stacks, waiting_links};
 use mini_raft_presenter::t;
 use web_sys::PointerEvent;
 
@@ -44,9 +42,7 @@ pub use self::footer::Footer;
 use self::lanes::Lanes;
 pub use self::lanes::{ARROW_HEAD, CUT_CROSS};
 use self::lasso::Lasso;
-use self::message_card::MessageCard;
 use self::messages::Messages;
-use self::node_menu::NodeMenu;
 use self::nodes::Nodes;
 pub use self::nodes::node_shapes;
 use self::pictures::Pictures;
@@ -54,13 +50,15 @@ pub use self::pictures::{SlideLogs, picture};
 use self::pointer::Pointer;
 use self::power::PowerButtons;
 pub use self::still::StillStage;
-use self::waiting::{OpenMenu, Waiting, WaitingMenu};
+pub use self::strip::{FIRST_ACTION, Strip};
+pub use self::waiting::FocusAfterMove;
+use self::waiting::Waiting;
 use crate::panels::lesson::SkipToLesson;
 use crate::panels::source::LostConnection;
 use crate::state::{Refresh, deduplicated, effect, use_dispatcher, use_run, use_shared};
 use crate::ui::{is_finger, named, watch_size};
 
-/// The stage with its hints and menus. A press on its background clears the selection.
+/// The stage with its power buttons. A press on its background clears the selection.
 #[component]
 pub fn Stage() -> impl IntoView {
     let run = use_run();
@@ -74,15 +72,6 @@ pub fn Stage() -> impl IntoView {
         run.view(Refresh::Event, |session| session.player.notices.refusal().unwrap_or_default().to_owned());
     let refusal_language =
         run.view(Refresh::Event, |session| session.player.notices.is_refusal_english().then_some("en"));
-    let menu = run.view(Refresh::Event, PageSession::menu);
-    let message = run.view(Refresh::Event, |session| match session.selection.current() {
-        Selection::Message(id) if session.message_log().is_none() => message_view(session, id),
-        _ => None,
-    });
-    // Whether the menu takes the focus. It does so only if it was opened by keyboard.
-    let focus_menu = RwSignal::new(false);
-    let waiting = run.steady_view(waiting_links);
-    let open = OpenMenu::default();
     effect(move || {
         if is_drawing.get() && stage.read().source.why_forbidden(&ClusterMsg::Partition(Vec::new())).is_some()
         {
@@ -99,7 +88,6 @@ pub fn Stage() -> impl IntoView {
     let clear_if_on_background = move || {
         if pointer.presses_background() {
             dispatcher.select(Selection::Nothing);
-            open.set(None);
         }
     };
     let on_down = move |event: PointerEvent| {
@@ -132,31 +120,23 @@ pub fn Stage() -> impl IntoView {
                 on:contextmenu:capture=move |event| pointer.open_menu(&event)
             >
                 <LostConnection/>
-                <StageSvg stage links drawing pointer focus_menu waiting open/>
+                <StageSvg stage links drawing pointer/>
                 <canvas class="animation" id=CANVAS data-hue="0" aria-hidden="true"></canvas>
                 <SkipToLesson/>
                 <PowerButtons stage/>
                 <p class="refusal" role="status" lang=move || refusal_language.get()>{move || named(&refusal.read())}</p>
-                <NodeMenu menu=menu.into() stage focus_menu/>
-                <WaitingMenu links=waiting stage open/>
-                <MessageCard message=message.into() stage/>
             </div>
         </div>
     }
 }
 
 /// The stage's SVG, from back to front. A press on its background may begin the line of a partition.
-///
-/// `waiting` has the messages that wait in a run by hand, and `open` the link whose menu of such messages is open.
 #[component]
 fn StageSvg(
     stage: Signal<StageView>,
     links: Signal<LinksView>,
     drawing: Memo<Drawing>,
     pointer: Pointer,
-    focus_menu: RwSignal<bool>,
-    waiting: Memo<Vec<WaitingLink>>,
-    open: OpenMenu,
 ) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let shared = use_shared();
@@ -169,6 +149,7 @@ fn StageSvg(
         // In a paused run, the labels of messages would otherwise stay where they are.
         dispatcher.wake();
     });
+    let waiting = use_run().steady_view(waiting_links);
     let stacks = Memo::new(move |_| {
         if waiting.read().is_empty() {
             return Vec::new();
@@ -218,9 +199,9 @@ fn StageSvg(
             <Lanes view=links/>
             // Messages are below the nodes, so that a click on a node never hits a message that passes over it.
             <Messages/>
-            <Nodes stage scene focus_menu/>
+            <Nodes stage scene/>
             <Pictures pictures=Signal::derive(move || drawing.read().badges.clone())/>
-            <Waiting stacks=stacks.into() open/>
+            <Waiting stacks=stacks.into()/>
             <path class="lasso" d=move || lasso.path()></path>
         </svg>
     }

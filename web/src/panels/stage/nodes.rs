@@ -21,6 +21,8 @@ use mini_raft_presenter::stage_layout::geometry::{Geometry, RouteEnd};
 use mini_raft_presenter::text::server::{OLD_LEADER, short_term};
 
 use super::canvas::TIMER_RADIUS;
+use super::strip::FIRST_ACTION;
+use crate::browser;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
 use crate::ui::{For, Press, Show, named, node_name, pressable};
 
@@ -32,13 +34,8 @@ const BODY_RADIUS: i32 = 49;
 const DISK_RADIUS: i32 = 46;
 const TICK_RADIUS: i32 = 17;
 
-/// All nodes. `focus_menu` is set to true when a menu is opened by keyboard.
 #[component]
-pub(super) fn Nodes(
-    stage: Signal<StageView>,
-    scene: Signal<Scene>,
-    focus_menu: RwSignal<bool>,
-) -> impl IntoView {
+pub(super) fn Nodes(stage: Signal<StageView>, scene: Signal<Scene>) -> impl IntoView {
     let shared = use_shared();
     let geometry = deduplicated(move || stage.read().geometry.clone());
     let count = deduplicated(move || stage.read().nodes.len() as u32);
@@ -71,7 +68,7 @@ pub(super) fn Nodes(
                     });
                     view! {
                         <g transform=move || transform(node) class:bystander=move || is_bystander(node) class:receded=move || recedes(node)>
-                            <Button stage view face node focus_menu/>
+                            <Button stage view face node/>
                             <Words view face node geometry/>
                             // The ring itself is on the canvas, which a screen reader cannot see.
                             <circle r=TIMER_RADIUS fill="none" role=move || timer.read().as_ref().map(|_| "img") aria-label=move || timer.get()></circle>
@@ -128,21 +125,17 @@ pub(super) fn term_words(view: &NodeView, parts: Parts) -> Option<String> {
 /// The shapes of a node, as a button that selects it. The style sheet shows or hides each shape by the `data-`
 /// attributes. `face` has what the stage says about the node besides its role and term.
 #[component]
-fn Button(
-    stage: Signal<StageView>,
-    view: Signal<NodeView>,
-    face: Signal<Face>,
-    node: u32,
-    focus_menu: RwSignal<bool>,
-) -> impl IntoView {
+fn Button(stage: Signal<StageView>, view: Signal<NodeView>, face: Signal<Face>, node: u32) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let shared = use_shared();
     let what_if =
         Memo::new(move |_| shared.what_if.read().nodes.get(node as usize).cloned().unwrap_or_default());
     let select = move |press: Press| {
         if !shared.answer.choose(Selection::Node(node)) {
-            focus_menu.set(press.by_keyboard);
             dispatcher.select(Selection::Node(node));
+            if press.by_keyboard {
+                browser::focus_once_drawn(FIRST_ACTION);
+            }
         }
     };
     let is_chosen = Memo::new(move |_| shared.answer.has(Selection::Node(node)));

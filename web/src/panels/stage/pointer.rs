@@ -27,9 +27,10 @@ use crate::ui::{is_finger, is_main_button, target_of};
 const LIT: &str = "lit";
 /// The class of the ring while it has such a target.
 const HAS_TARGET: &str = "has-target";
+/// Selects the targets that work while the strip is open.
+const TARGETS_BESIDE_STRIP: &str = ".node, .message, .power, .waiting [aria-expanded]";
 /// Selects the open menus that a press on the stage closes. An old browser refuses the last selector.
-const MENUS: [&str; 2] =
-    [".node-menu:not([hidden]), .waiting-menu, .page[data-drawer~=controls]", ":popover-open:not(.tooltip)"];
+const MENUS: [&str; 2] = [".page[data-drawer~=controls]", ":popover-open:not(.tooltip)"];
 /// How far the pointer may slip off its target during a click, in CSS pixels. A longer way cancels the click.
 const SLIP_MAX: f64 = 16.0;
 const MIDDLE_BUTTON: i16 = 1;
@@ -221,15 +222,14 @@ impl Pointer {
     }
 }
 
-/// Whether a press on this target is meant to close what is open, and so counts as one on the background. A server still
-/// opens its own menu, which changes nothing in the run.
+/// Whether a press on this target is meant to close what is open, and so counts as one on the background. A server can
+/// still be selected, which changes nothing in the run.
 fn only_closes_menu(target: &Element) -> bool {
     let is_open = |selector| matches!(document().query_selector(selector), Ok(Some(_)));
     if MENUS.into_iter().any(is_open) {
         return closest(target, ".node").is_none();
     }
-    // The card of a message is no menu, so it leaves the buttons and the other messages alone.
-    is_open(".message-card") && closest(target, ".lane").is_some()
+    is_open(".strip") && closest(target, TARGETS_BESIDE_STRIP).is_none()
 }
 
 fn position_of(event: &MouseEvent) -> Point {

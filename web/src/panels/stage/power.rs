@@ -5,7 +5,7 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::cluster_view::nodes::StageView;
 use mini_raft_presenter::cluster_view::run_source::RunSource;
 use mini_raft_presenter::graphics::node_state::NodeState;
-use mini_raft_presenter::msg::{ClusterMsg, SelectionMsg};
+use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::stage_layout::geometry::RouteEnd;
 use mini_raft_presenter::tr;
 
@@ -55,10 +55,7 @@ fn Power(stage: Signal<StageView>, source: Signal<RunSource>, node: u32) -> impl
         let server = node_name(node)();
         if is_off.get() { tr!("Restart {server}") } else { tr!("Crash {server}") }
     };
-    let press = move |_| {
-        dispatcher.send(untrack(msg));
-        dispatcher.send(SelectionMsg::CloseMenu);
-    };
+    let press = move |_| dispatcher.send(untrack(msg));
     view! {
         <button
             class="power"

@@ -34,9 +34,9 @@ pub fn StillStage(
         <svg class="stage-svg" viewBox=view_box(size)>
             <Pictures pictures=Signal::stored(background)/>
             <Lanes view=links/>
-            <Nodes stage=Signal::stored(stage) scene=Signal::stored(scene) focus_menu=RwSignal::new(false)/>
+            <Nodes stage=Signal::stored(stage) scene=Signal::stored(scene)/>
             <Pictures pictures=Signal::stored(badges)/>
-            <Waiting stacks=Signal::stored(stacks) open=RwSignal::new(None)/>
+            <Waiting stacks=Signal::stored(stacks)/>
         </svg>
         <svg class="slide-logs" viewBox=view_box(logs.size)><Pictures pictures=Signal::stored(logs.pictures)/></svg>
         <ul class="slide-messages" translate="no">{footnotes}</ul>

@@ -2,12 +2,11 @@
 //! sends.
 
 use leptos::prelude::*;
-use mini_raft_presenter::cluster_view::menu::{MenuItem, menu_view};
 use mini_raft_presenter::cluster_view::nodes::{LaneView, NodeView, StageView};
 use mini_raft_presenter::graphics::node_state::NodeState;
 use mini_raft_presenter::graphics::plane::Point;
 use mini_raft_presenter::msg::{ClusterMsg, Msg, Selection, SelectionMsg};
-use mini_raft_presenter::panels::stage::view::{MessageView, links_view};
+use mini_raft_presenter::panels::stage::view::links_view;
 use mini_raft_presenter::stage_layout::geometry::Geometry;
 use mini_raft_presenter::stage_layout::messages_in_flight::{
     MessageShape, MessageStyle, MessageWords, Motion, PlacedFlight,
@@ -16,9 +15,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::Animation;
 use super::lanes::Lanes;
-use super::message_card::MessageCard;
 use super::messages::Messages;
-use super::node_menu::NodeMenu;
 use super::nodes::Nodes;
 use super::power::PowerButtons;
 use crate::test_support::{Mounted, attribute, settled};
@@ -42,7 +39,7 @@ fn stage() -> StageView {
 
 fn ring(stage: RwSignal<StageView>) -> impl IntoView {
     view! {
-        <svg><Nodes scene=Signal::default() stage=stage.into() focus_menu=RwSignal::new(false)/></svg>
+        <svg><Nodes scene=Signal::default() stage=stage.into()/></svg>
         <PowerButtons stage=stage.into()/>
     }
 }
@@ -108,119 +105,6 @@ async fn a_click_cuts_a_link_both_ways_and_heals_it_if_either_way_is_cut() {
     assert_eq!(attribute(&mounted.find("[data-link='node-1:node-0']"), "data-cut"), "false");
     mounted.click("[data-link='node-0:node-1'] .lane-hit");
     assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::HealBoth(0, 1))));
-}
-
-#[wasm_bindgen_test]
-async fn the_menu_offers_what_applies_and_more_shows_the_rest() {
-    let mounted = Mounted::new(|| {
-        let (menu, stage) = (Signal::stored(menu_view(&stage(), 0)), Signal::stored(stage()));
-        view! { <NodeMenu menu stage focus_menu=RwSignal::new(false)/> }
-    });
-    let names = mounted.all("button").iter().filter_map(|button| button.text_content()).collect::<Vec<_>>();
-    assert_eq!(names, ["Crash", "Pause", "Take snapshot", "Isolate", "More"]);
-    mounted.button("More").click();
-    settled().await;
-    for name in [
-        "Crash",
-        "Restart",
-        "Pause",
-        "Resume",
-        "Time out",
-        "Transfer leadership",
-        "Take snapshot",
-        "Wipe disk",
-    ] {
-        let enabled = ["Crash", "Pause", "Take snapshot"].contains(&name);
-        assert_eq!(mounted.button(name).has_attribute("disabled"), !enabled, "{name}");
-    }
-    mounted.button("Crash").click();
-    assert_eq!(
-        mounted.dispatcher.take(),
-        [Msg::Cluster(ClusterMsg::Crash(0)), Msg::Selection(SelectionMsg::CloseMenu)]
-    );
-}
-
-#[wasm_bindgen_test]
-async fn a_menu_that_the_keyboard_opens_has_the_focus_and_gives_it_back() {
-    let menu = RwSignal::new(None);
-    let mounted = Mounted::new(move || {
-        let (stage, focus_menu) = (Signal::stored(stage()), RwSignal::new(false));
-        view! {
-            <svg><Nodes scene=Signal::default() stage focus_menu/></svg>
-            <NodeMenu menu=menu.into() stage focus_menu/>
-        }
-    });
-    let has_focus = |name: &str| {
-        document().active_element().and_then(|active| active.get_attribute(name)).unwrap_or_default()
-    };
-    mounted.press("[data-node='node-0']", "Enter");
-    assert_eq!(mounted.dispatcher.take(), [Msg::Selection(SelectionMsg::Select(Selection::Node(0)))]);
-    menu.set(menu_view(&stage(), 0));
-    settled().await;
-    assert_eq!(has_focus("aria-label"), "Crash");
-    for (key, name) in [("ArrowDown", "Pause"), ("ArrowUp", "Crash")] {
-        mounted.press(".node-menu button:focus", key);
-        settled().await;
-        assert_eq!(has_focus("aria-label"), name);
-    }
-    mounted.press(".node-menu button:focus", "Escape");
-    assert_eq!(mounted.dispatcher.take(), [Msg::Selection(SelectionMsg::Select(Selection::Nothing))]);
-    assert_eq!(has_focus("data-node"), "node-0");
-}
-
-fn items(id: u64, hold: ClusterMsg, under_way: bool) -> Vec<MenuItem> {
-    let name = if hold == ClusterMsg::Hold(id) { "Hold" } else { "Release" };
-    let item = |name, key, msg, enabled| MenuItem {
-        name,
-        key,
-        msg,
-        applies: enabled,
-        enabled,
-        why_not: String::new(),
-    };
-    vec![item("Drop", 'D', ClusterMsg::Drop(id), under_way), item(name, 'H', hold, true)]
-}
-
-#[wasm_bindgen_test]
-async fn a_selected_message_is_read_and_dropped() {
-    let message = RwSignal::new(Some(MessageView {
-        id: 17,
-        title: "heartbeat".to_owned(),
-        from: "node-1".to_owned(),
-        to: "node-3".to_owned(),
-        items: items(17, ClusterMsg::Hold(17), true),
-        ..MessageView::default()
-    }));
-    let mounted =
-        Mounted::new(move || view! { <MessageCard message=message.into() stage=Signal::stored(stage())/> });
-    let text = mounted.root.text_content().unwrap_or_default();
-    for word in ["heartbeat", "node-1", "node-3"] {
-        assert!(text.contains(word), "{word} in {text}");
-    }
-    let (drop, hold) = ("[aria-keyshortcuts=D]", "[aria-keyshortcuts=H]");
-    mounted.click_by_pointer(drop);
-    assert_eq!(
-        mounted.dispatcher.take(),
-        [Msg::Cluster(ClusterMsg::Drop(17)), Msg::Selection(SelectionMsg::Select(Selection::Nothing))]
-    );
-    // After a click by keyboard, the selection moves to another message.
-    mounted.click(drop);
-    assert_eq!(mounted.dispatcher.take(), [Msg::MenuKey { key: 'D', focused: None }]);
-
-    // The next message appears on the same card, so that its buttons keep the focus.
-    let (drop, hold) = (mounted.find(drop), mounted.find(hold));
-    let (title, items) = ("PreVote".to_owned(), items(18, ClusterMsg::Release(18), false));
-    message.set(Some(MessageView { id: 18, title, items, ..MessageView::default() }));
-    settled().await;
-    assert_eq!(mounted.find("h2").text_content().as_deref(), Some("PreVote"));
-    assert!(drop.is_connected() && drop.has_attribute("disabled"));
-    assert_eq!(hold.text_content().as_deref(), Some("Release"));
-    mounted.click_by_pointer("[aria-keyshortcuts=H]");
-    assert!(mounted.dispatcher.take().contains(&Msg::Cluster(ClusterMsg::Release(18))));
-
-    message.set(None);
-    settled().await;
-    assert_eq!(mounted.count("section"), 0);
 }
 
 /// Messages get the attributes that scripts look for, move, and leave their elements to later messages. A user's words

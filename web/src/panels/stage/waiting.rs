@@ -1,17 +1,16 @@
-//! The messages that wait in a run by hand. A click delivers one, and the menu of its link loses or duplicates it.
+//! The messages that wait in a run by hand. A click delivers one, and the strip of its link loses or duplicates it.
 
-use leptos::html;
 use leptos::prelude::*;
-use mini_raft_presenter::cluster_view::nodes::StageView;
 use mini_raft_presenter::graphics::plane::{Point, Rectangle, line};
-use mini_raft_presenter::msg::ClusterMsg;
+use mini_raft_presenter::msg::{ClusterMsg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::stage::shapes::ARROW;
-use mini_raft_presenter::panels::stage::waiting::{Form, Stack, WaitingLink, WaitingMessage};
-use mini_raft_presenter::{t, tr};
-use web_sys::{KeyboardEvent, MouseEvent};
+use mini_raft_presenter::panels::stage::waiting::{Form, Stack, WaitingMessage};
+use mini_raft_presenter::session::StripSubject;
+use mini_raft_presenter::tr;
 
+use super::strip::FIRST_ACTION;
 use crate::browser;
-use crate::state::{effect, use_dispatcher, use_shared};
+use crate::state::{Refresh, effect, use_dispatcher, use_run, use_shared};
 use crate::ui::{For, Press, pressable};
 
 /// The distance of an arrow from the right end of its frame, as a fraction of the frame's height.
@@ -21,19 +20,15 @@ const WORDS_SHIFT: f64 = 0.34;
 /// The height of a frame whose arrow is not scaled.
 const UNSCALED_HEIGHT: f64 = 24.0;
 
-/// The name of the link whose menu is open, and the place of its button.
-pub(super) type OpenMenu = RwSignal<Option<(String, Point)>>;
-
-/// For each link with waiting messages: a pill for each message that has room, and the button of the link's menu.
+/// For each link with waiting messages: a pill for each message that has room, and the button of the link's strip.
 ///
 /// A button stays the same element when its place changes, so that it keeps the focus.
 #[component]
-pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoView {
+pub(super) fn Waiting(stacks: Signal<Vec<Stack>>) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let begin_move = focus_after_move();
+    let focus = expect_context::<FocusAfterMove>();
     let deliver = move |id: u64, press: Press| {
-        begin_move(press.by_keyboard);
-        open.set(None);
+        focus.begin_move(press.by_keyboard);
         dispatcher.send(ClusterMsg::Release(id));
     };
     let link = move |first: Stack| {
@@ -51,7 +46,7 @@ pub(super) fn Waiting(stacks: Signal<Vec<Stack>>, open: OpenMenu) -> impl IntoVi
                 <For each=move || stack.get().pills key=|(message, _)| message.id let:first>
                     {pill(first, stack, deliver)}
                 </For>
-                {menu_button(stack, open)}
+                {menu_button(stack)}
             </g>
         }
     };
@@ -103,12 +98,21 @@ fn pill<F: Fn(u64, Press) + Copy + Send + 'static>(
     }
 }
 
-/// The button that opens the menu of a link. It stands for the messages that have no pill.
-fn menu_button(stack: Memo<Stack>, open: OpenMenu) -> impl IntoView {
-    let is_open = move || open.read().as_ref().is_some_and(|(name, _)| *name == stack.read().link.name);
-    let toggle = move |_: Press| {
-        let Stack { link, menu: (_, area), .. } = stack.get_untracked();
-        open.set((!untrack(is_open)).then_some((link.name, area.centre)));
+/// The button that opens the strip of a link. It stands for the messages that have no pill.
+fn menu_button(stack: Memo<Stack>) -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let is_open = use_run().view(Refresh::Event, move |session| {
+        matches!(session.selection.strip(), Some(StripSubject::Waiting(link)) if *link == stack.read().link.name)
+    });
+    let toggle = move |press: Press| {
+        if is_open.get_untracked() {
+            dispatcher.select(Selection::Nothing);
+            return;
+        }
+        dispatcher.send(SelectionMsg::ShowWaiting(stack.get_untracked().link.name));
+        if press.by_keyboard {
+            browser::focus_once_drawn(FIRST_ACTION);
+        }
     };
     let label = move || {
         let Stack { link, menu: (words, _), .. } = stack.get();
@@ -136,7 +140,7 @@ fn menu_button(stack: Memo<Stack>, open: OpenMenu) -> impl IntoView {
             tabindex="0"
             aria-label=label
             class:waiting-dots=all_have_pills
-            aria-expanded=move || is_open().to_string()
+            aria-expanded=move || is_open.get().to_string()
             data-hue=move || latest().and_then(|message| message.style.hue)
             data-latest=move || latest().filter(|message| message.is_latest).map(|_| "")
             use:pressable=toggle
@@ -163,24 +167,35 @@ fn stacked_message(WaitingMessage { id, style, .. }: WaitingMessage, area: Recta
     }
 }
 
-/// Returns a function to call when a move begins. If a key has made the move, the focus goes on once it has ended: to the
-/// answer, or else to the oldest message that waits, or else to a server.
-fn focus_after_move() -> impl Fn(bool) + Copy + Send + Sync {
-    let view = use_shared().by_hand;
-    let was_by_keyboard = StoredValue::new(false);
-    effect(move || {
-        // The run waits again once the move has ended.
-        if view.read().waits && was_by_keyboard.get_value() {
-            was_by_keyboard.set_value(false);
-            browser::focus_first_once_drawn(&[
-                ".waiting [data-latest]",
-                ".waiting [role=button]",
-                "[data-node][data-role=leader]",
-                "[data-node]",
-            ]);
-        }
-    });
-    move |by_keyboard| was_by_keyboard.set_value(by_keyboard)
+/// If a key has made a move, the focus goes on once it has ended: to the answer, or else to the oldest message that waits,
+/// or else to a server. This is a context, because a move closes the strip from which it may come.
+#[derive(Clone, Copy)]
+pub struct FocusAfterMove {
+    was_by_keyboard: StoredValue<bool>,
+}
+
+impl FocusAfterMove {
+    pub fn provide() {
+        let view = use_shared().by_hand;
+        let was_by_keyboard = StoredValue::new(false);
+        effect(move || {
+            // The run waits again once the move has ended.
+            if view.read().waits && was_by_keyboard.get_value() {
+                was_by_keyboard.set_value(false);
+                browser::focus_first_once_drawn(&[
+                    ".waiting [data-latest]",
+                    ".waiting [role=button]",
+                    "[data-node][data-role=leader]",
+                    "[data-node]",
+                ]);
+            }
+        });
+        provide_context(FocusAfterMove { was_by_keyboard });
+    }
+
+    pub(super) fn begin_move(self, by_keyboard: bool) {
+        self.was_by_keyboard.set_value(by_keyboard);
+    }
 }
 
 /// Draws words in a frame, with an arrow in this direction after them.
@@ -201,71 +216,4 @@ fn framed_words(
         {arrow}
     }
     .into_any()
-}
-
-/// All messages of one link, each with what can be done to it.
-#[component]
-pub(super) fn WaitingMenu(
-    links: Memo<Vec<WaitingLink>>,
-    stage: Signal<StageView>,
-    open: OpenMenu,
-) -> impl IntoView {
-    let dispatcher = use_dispatcher();
-    effect(move || {
-        // Reading both signals makes the menu close after any move, because it would be about another moment.
-        links.with(|_| ());
-        stage.with(|_| ());
-        open.set(None);
-    });
-    let begin_move = focus_after_move();
-    let close = move || {
-        open.set(None);
-        browser::focus(".stage-svg");
-    };
-    let row = move |WaitingMessage { id, words, style, .. }| {
-        let action = |name: &'static str, msg: ClusterMsg| {
-            let choose = move |click: MouseEvent| {
-                let by_keyboard = click.detail() == 0;
-                begin_move(by_keyboard);
-                dispatcher.send(msg.clone());
-                close();
-            };
-            view! { <button type="button" on:click=choose>{name}</button> }
-        };
-        view! {
-            <div role="group" aria-label=words.clone() data-hue=style.hue>
-                <b translate="no">{words.clone()}</b>
-                {action(t!("action on a message" => "Deliver"), ClusterMsg::Release(id))}
-                {action(t!("action on a message" => "Lose"), ClusterMsg::Drop(id))}
-                {action(t!("action on a message" => "Duplicate"), ClusterMsg::Duplicate(id))}
-            </div>
-        }
-    };
-    move || {
-        let (name, at) = open.get()?;
-        let link = links.get_untracked().into_iter().find(|link| link.name == name)?;
-        let list = NodeRef::<html::Div>::new();
-        list.on_load(|list| browser::focus_beside(&list, 0));
-        let on_key = move |event: KeyboardEvent| {
-            if event.key() == "Escape" {
-                close();
-            }
-        };
-        Some(view! {
-            <section
-                class="popover waiting-menu"
-                aria-label=t!("Waiting messages")
-                data-above={at.y > stage.read_untracked().geometry.height / 2.0}
-                style=("--x", format!("{:.0}px", at.x))
-                style=("--y", format!("{:.0}px", at.y))
-                on:keydown=on_key
-            >
-                <header>
-                    <h2 translate="no">{name}</h2>
-                    <button type="button" aria-label=t!("Close") on:click=move |_| close()>"×"</button>
-                </header>
-                <div node_ref=list>{link.messages.into_iter().map(row).collect_view()}</div>
-            </section>
-        })
-    }
 }

@@ -12,7 +12,7 @@ use super::narrator::{Line, Narrator};
 use super::present_tests::is_next_step;
 use super::statement::Statement;
 use crate::analysis::data::{command, op_of};
-use crate::analysis::news::{CommitKind, DroppedMessage, News};
+use crate::analysis::news::{CommitKind, DroppedMessage, Handling, News};
 use crate::analysis::request_wait::Wait;
 use crate::analysis::states::State;
 use crate::analysis::votes::NoVote;
@@ -376,6 +376,15 @@ impl Witness {
                 done(&|it| matches!(it, Command::Drop(_)))
                     && is_vote_request == (dropped == DroppedMessage::VoteRequest)
             }
+            News::Handled { message, how } => done(&|it| match (how, it) {
+                (Handling::Held, Command::Hold(filter))
+                | (Handling::Released, Command::Release(filter))
+                | (Handling::Duplicated, Command::Duplicate(filter)) => filter.id == Some(message),
+                (Handling::Delayed(span), Command::Delay { filter, by }) => {
+                    filter.id == Some(message) && span == *by
+                }
+                _ => false,
+            }),
             News::Transfer { from, to } => fact(from, &|it| *it == Fact::TransferStarted { to }),
             News::ChangeAsked { ref add, ref remove, ref learners } => {
                 let targets = |ids: &[NodeId]| ids.iter().copied().map(Target::Node).collect();

@@ -4,10 +4,15 @@ use mini_raft_core::sim::{Machine, World};
 
 use super::narrator::Line;
 use super::statement::Statement;
+use crate::analysis::news::News;
 use crate::analysis::states::State;
 use crate::graphics::term_colour::hue;
 use crate::panels::experiment::view::asks_about_write;
 use crate::session::PageSession;
+use crate::text::statement::handled;
+
+/// The style sheet would cut off a longer label of a message.
+const LABEL_CHARS_MAX: usize = 20;
 
 /// The text of the caption, and the colours of the servers that it names.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,6 +29,11 @@ pub fn caption_view(line: &Line, announcement: &'static str, session: &PageSessi
     let world = session.world();
     if line.statement.predicts_write() && asks_about_write(session) {
         return caption_with(line.statement.bare_sentence(world), "", world);
+    }
+    if let Statement::News(News::Handled { message, how }) = line.statement {
+        let label =
+            session.labels_of(message).into_iter().find(|words| words.chars().count() <= LABEL_CHARS_MAX);
+        return caption_with(handled(how, label), announcement, world);
     }
     // The reader of an answer may have lost real disks, and cannot follow the advice to go back in time.
     if session.faq_entry().is_some() && matches!(line.statement, Statement::State(State::DisksLost { .. })) {

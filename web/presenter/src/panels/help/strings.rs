@@ -109,7 +109,7 @@ pub const KEYS: &[(&[&str], Phrase)] = &[
     (&["→", "Page Down"], phrase!("step forward: to the next thing that happens; by hand, to the next move")),
     (&["←", "Page Up"], phrase!("step back")),
     (&["+", "-"], phrase!("faster; slower")),
-    (&["0", "…", "9"], phrase!("select the server with this number, and open its menu")),
+    (&["0", "…", "9"], phrase!("select the server with this number, and show its actions")),
     (&["C", "R"], phrase!("crash or restart the selected server, or the one that has the focus")),
     // Translators: "it" is the selected server, here and in the next keys.
     (&["P", "U"], phrase!("pause or resume it")),
@@ -131,7 +131,7 @@ pub const KEYS: &[(&[&str], Phrase)] = &[
     (&["M", "Shift M"], phrase!("select the next message in flight, the one before")),
     (&["D"], phrase!("drop the selected message, and go on to the next")),
     // Translators: "it" is the selected message.
-    (&["H", "U", "L"], phrase!("hold it or let it go on; duplicate it; delay it by the time in its card")),
+    (&["H", "U", "L"], phrase!("hold it or let it go on; duplicate it; delay it by the time beside Delay")),
     (&["Q"], phrase!("why? go to the cause of what is selected; press it again for the cause of that")),
     (&["E"], phrase!("go to the first effect of what is selected")),
     (&["Backspace"], phrase!("go back to what was selected before")),

@@ -14,13 +14,13 @@ pub mod labels;
 pub mod lease;
 #[cfg(test)]
 mod lesson_tests;
-pub mod menu_layout;
 pub mod note;
 pub(crate) mod reason;
 pub mod scene;
 pub mod servers;
 pub mod shapes;
 pub mod slide;
+pub mod strip;
 mod tally;
 pub mod targets;
 #[cfg(test)]

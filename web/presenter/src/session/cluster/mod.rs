@@ -27,12 +27,20 @@ impl PageSession {
             return;
         }
         self.player.announcer.hurry();
+        if matches!(msg, ClusterMsg::Request { .. }) && self.refused_move.is_none() {
+            self.sent_requests += 1;
+        }
         // No event tells of a request that has to queue.
         if let ClusterMsg::Request { op, .. } = msg
             && !self.run().is_by_hand()
         {
             self.player.announcer.push(Announcement::News(News::Requested { op: op.clone() }));
         }
+    }
+
+    /// How many requests the user has sent, in all runs. Refused ones do not count.
+    pub fn sent_requests(&self) -> u64 {
+        self.sent_requests
     }
 
     /// Carries out an action in the way that the kind of run needs, or returns why it is refused.
@@ -165,7 +173,8 @@ impl PageSession {
     /// Performs the menu item with this letter, for the node with the focus, or else for the selected node or message.
     pub(super) fn press_menu_key(&mut self, key: char, focused: Option<u32>) {
         let world = self.world();
-        let items = match focused.map_or(self.selection.current(), Selection::Node) {
+        let subject = focused.map_or(self.selection.current(), Selection::Node);
+        let items = match subject {
             Selection::Node(node) => self.menu_of(node).map(|menu| menu.items),
             Selection::Message(id) => {
                 world.flight(id).map(|flight| message_items(world, flight, self.view_options.delay_ms))
@@ -182,9 +191,13 @@ impl PageSession {
             }
             _ => None,
         };
+        let had_strip = self.selection.strip().is_some();
         self.change_cluster(&msg);
-        // As after a click in the menu. Open, it would lie over other nodes.
-        self.selection.close_menu();
+        // A key on a server acts like a click in its strip. A message keeps its strip for the next key.
+        if had_strip && matches!(subject, Selection::Node(_)) {
+            self.close_strip();
+            self.selection.leave_strip(&mut self.player);
+        }
         // Selects the next message, so that several can be dropped one after the other.
         if let Some(next) = next {
             self.selection.select(Selection::Message(next), &mut self.player);

@@ -30,6 +30,8 @@ struct CurrentNotice {
     until_play: bool,
     /// Whether the notice has no time limit.
     stays: bool,
+    /// Whether the notice is bad news or the reason for a pause, and the session has not been told of it yet.
+    is_urgent: bool,
     /// Whether a change of the language makes the notice untrue.
     is_about_language: bool,
     /// When the notice was first shown, in milliseconds of real time.
@@ -58,8 +60,14 @@ impl Notices {
 
     /// Shows a notice in place of the current one.
     pub(in crate::session) fn show(&mut self, notice: NoticeView) {
+        let is_bad = notice.tone == Tone::Bad;
         self.notice =
-            CurrentNotice { stays: notice.tone == Tone::Bad, view: notice, ..CurrentNotice::default() };
+            CurrentNotice { stays: is_bad, is_urgent: is_bad, view: notice, ..CurrentNotice::default() };
+    }
+
+    /// Returns whether bad news or the reason for a pause has appeared since the last call.
+    pub(in crate::session) fn take_urgent(&mut self) -> bool {
+        std::mem::take(&mut self.notice.is_urgent)
     }
 
     /// Shows a notice together with the current one, which may be just as new.
@@ -81,6 +89,7 @@ impl Notices {
     pub(in crate::session) fn show_pause_reason(&mut self, notice: NoticeView) {
         self.show_until_play(notice);
         self.notice.stays = true;
+        self.notice.is_urgent = true;
     }
 
     /// Shows why a file cannot be opened.

@@ -11,7 +11,7 @@ use crate::session::speed::{SPEED_DEFAULT, clamp_speed, speed_before, speed_betw
 /// The state of playback. Speeds are simulated seconds for each real second.
 pub struct Playback {
     is_playing: bool,
-    /// Whether playback is paused only because a message is selected. It continues when the message is deselected.
+    /// Whether playback is paused only because a message is selected. It continues when the strip of that message closes.
     is_paused_for_message: bool,
     /// Whether playback is paused only because Undo, Redo or *Return to it* has led to another moment.
     pub(in crate::session) is_paused_by_undo: bool,
@@ -57,7 +57,7 @@ impl Playback {
         self.is_playing || self.is_paused_for_message || self.is_paused_by_undo
     }
 
-    /// Pauses for as long as a message is selected.
+    /// Pauses for as long as the strip has a message.
     pub(in crate::session) fn pause_for_message(&mut self) {
         self.is_paused_for_message |= std::mem::take(&mut self.is_playing);
     }

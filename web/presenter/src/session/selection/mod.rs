@@ -34,8 +34,18 @@ pub struct SelectionState {
     current: Selection,
     /// The previous selections on the way from event to event, the latest last.
     trail: Vec<Selection>,
-    is_menu_open: bool,
+    strip: Option<StripSubject>,
     inspections: u64,
+    strip_actions: u64,
+}
+
+/// What the strip below the stage has the actions of.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StripSubject {
+    Server(u32),
+    Message(u64),
+    /// The messages that wait on the link with this name.
+    Waiting(String),
 }
 
 impl SelectionState {
@@ -48,6 +58,11 @@ impl SelectionState {
     /// break-point: their lists must stay.
     pub fn inspections(&self) -> u64 {
         self.inspections
+    }
+
+    /// How often the user has chosen one of the strip's actions.
+    pub fn strip_actions(&self) -> u64 {
+        self.strip_actions
     }
 
     /// Calls `look` with the remembered events. If an event is selected and playback is paused, these include the next
@@ -66,10 +81,9 @@ impl SelectionState {
         look(Past { run: later_run.as_ref().unwrap_or(past.run), events: &events, ..past })
     }
 
-    /// The node whose menu is open.
-    pub(super) fn node_with_menu(&self) -> Option<u32> {
-        let Selection::Node(node) = self.current else { return None };
-        self.is_menu_open.then_some(node)
+    /// The subject of the strip, while it is open.
+    pub fn strip(&self) -> Option<&StripSubject> {
+        self.strip.as_ref()
     }
 
     /// Changes the selection. A step to another event skips those that `filter` hides from the list of events.
@@ -81,7 +95,11 @@ impl SelectionState {
             SelectionMsg::Select(selection) => self.navigate_to(selection, player),
             SelectionMsg::Follow(follow) => self.follow(follow, player),
             SelectionMsg::StepMessage(direction) => self.step_message(direction, player),
-            SelectionMsg::CloseMenu => self.close_menu(),
+            SelectionMsg::ShowWaiting(link) => {
+                self.navigate_to(Selection::Nothing, player);
+                self.strip = Some(StripSubject::Waiting(link));
+            }
+            SelectionMsg::LeaveStrip => self.leave_strip(player),
             SelectionMsg::JumpToEvent { at_us, event } => {
                 player.seek(Micros(at_us));
                 self.forget_vanished_message(player);
@@ -118,7 +136,7 @@ impl SelectionState {
         }
     }
 
-    /// Selects an object. Playback pauses for as long as a message is selected.
+    /// Selects an object, and opens its strip. Playback pauses for as long as the strip has a message.
     pub(super) fn select(&mut self, selection: Selection, player: &mut Player) {
         // A lost message stays on the stage for a moment. Selecting it there selects the event that ended it.
         self.current = match selection {
@@ -131,16 +149,30 @@ impl SelectionState {
             }
             selection => selection,
         };
-        self.is_menu_open = matches!(self.current, Selection::Node(_));
-        if matches!(self.current, Selection::Message(_)) {
-            player.playback.pause_for_message();
-        } else if player.playback.is_paused_for_message() {
+        match self.current {
+            Selection::Message(id) => {
+                self.strip = Some(StripSubject::Message(id));
+                player.playback.pause_for_message();
+            }
+            Selection::Node(node) => {
+                self.close_strip(player);
+                self.strip = Some(StripSubject::Server(node));
+            }
+            _ => self.close_strip(player),
+        }
+    }
+
+    pub(super) fn close_strip(&mut self, player: &mut Player) {
+        self.strip = None;
+        if player.playback.is_paused_for_message() {
             player.set_playing(true);
         }
     }
 
-    pub(super) fn close_menu(&mut self) {
-        self.is_menu_open = false;
+    /// Closes the strip after one of its own actions.
+    pub(super) fn leave_strip(&mut self, player: &mut Player) {
+        self.strip_actions += 1;
+        self.close_strip(player);
     }
 
     /// Jumps to the next or the previous event that changes the course of the run, and describes it.

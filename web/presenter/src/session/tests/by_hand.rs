@@ -14,7 +14,7 @@ use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::stage::drawing::drawing;
 use crate::panels::stage::figure::Figure;
 use crate::panels::stage::scene::scene;
-use crate::panels::stage::view::message_view;
+use crate::panels::stage::strip::message_view;
 use crate::panels::typed_logs::strings::EXAMPLES;
 use crate::panels::typed_logs::view::typed_view;
 use crate::test_support::random_runs::lectures::typed;

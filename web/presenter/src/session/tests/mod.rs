@@ -44,6 +44,7 @@ mod recordings;
 mod released;
 mod selected_message;
 mod stage_words;
+mod strip;
 mod tasks;
 mod teacher;
 mod time_travel;

@@ -9,7 +9,6 @@ use crate::i18n::{Catalogue, set_catalogue};
 use crate::msg::{ByHandMsg, ClusterMsg, Direction, Msg, PageView, PlaybackMsg, ShareMsg, YOU};
 use crate::panels::by_hand::view::by_hand_view;
 use crate::panels::handout::view::handout;
-use crate::panels::stage::menu_layout::item_size;
 use crate::session::PageSession;
 use crate::session::speed::SPEED_DEFAULT;
 use crate::text;
@@ -51,15 +50,6 @@ fn a_built_in_run_is_translated_only_where_its_name_is_shown() {
     translate("Next", "下一步");
     session.player.run.scenario.name = "Next".to_owned();
     assert_eq!(session.run_name(), "Next");
-}
-
-#[test]
-fn a_menu_grows_with_its_words() {
-    let session = play();
-    let width = || item_size(&session.menu_of(0).expect("a server").items, true).0;
-    assert_eq!(width(), item_size(&[], true).0);
-    translate("switch it off", &"关".repeat(20));
-    assert!(width() > 20.0 * 12.0);
 }
 
 #[test]

@@ -14,7 +14,7 @@ use crate::msg::{BranchMsg, Selection, is_you};
 use crate::panels::compare::view::compare_view;
 use crate::panels::inspector::view::{inspector_view, message_details};
 use crate::panels::stage::scene::scene;
-use crate::panels::stage::view::message_view;
+use crate::panels::stage::strip::message_view;
 use crate::panels::state_machines::status::form_status;
 use crate::panels::state_machines::view::{RequestState, state_view};
 use crate::stage_layout::split::small_side;

@@ -144,7 +144,8 @@ impl Draw<'_> {
             2 * SelectionMsg::Follow(_) => SelectionMsg::Follow(self.pick(&follows)),
             1 * SelectionMsg::StepMessage(_) => SelectionMsg::StepMessage(self.direction()),
             1 * SelectionMsg::NextInDiagram => SelectionMsg::NextInDiagram,
-            1 * SelectionMsg::CloseMenu => SelectionMsg::CloseMenu,
+            1 * SelectionMsg::LeaveStrip => SelectionMsg::LeaveStrip,
+            1 * SelectionMsg::ShowWaiting(_) => SelectionMsg::ShowWaiting("S1 → S2".to_owned()),
             1 * SelectionMsg::JumpToEvent { .. } => SelectionMsg::JumpToEvent { at_us, event },
             1 * SelectionMsg::StepEvent(_) => SelectionMsg::StepEvent(self.direction()),
         }
