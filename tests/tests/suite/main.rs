@@ -4,6 +4,7 @@
 
 mod counterexamples;
 mod determinism;
+mod evidence;
 mod exported_run;
 mod figures;
 mod given_states;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Configuration, EntryId, Fact, Index, NodeId, RoleName, Term};
 
 use super::predecessors::Predecessors;
@@ -18,8 +19,8 @@ use crate::cluster::event::{Event, EventKind, SnapshotOrigin};
 pub(super) struct Commits {
     /// The first configuration of the cluster.
     configuration: Arc<Configuration>,
-    /// The configuration in use on each server, and the one before it.
-    in_use: BTreeMap<NodeId, [Arc<Configuration>; 2]>,
+    /// The configuration in use on each server that has reported one.
+    in_use: BTreeMap<NodeId, InUse>,
     /// The last entry of each leader when it was elected, or first seen. It stays here when the leadership ends.
     leaders: BTreeMap<(Term, NodeId), EntryId>,
     /// The last given entry that every possible leader has. It must stay like a committed one.
@@ -28,6 +29,16 @@ pub(super) struct Commits {
     by_term: BTreeMap<Term, EntryId>,
     /// The last entry committed in any term.
     committed: EntryId,
+}
+
+/// The configuration that a server uses.
+#[derive(Clone, Debug)]
+struct InUse {
+    configuration: Arc<Configuration>,
+    /// The one that it has replaced.
+    before: Arc<Configuration>,
+    /// The time and the cause of the step in which it did so. The events of a step have these in common.
+    step: (Micros, Option<u64>),
 }
 
 /// The number of terms whose leaders and commits are remembered. No leader of an older term can be elected any more.
@@ -79,20 +90,18 @@ impl Commits {
         let server = servers.get(node);
         match &event.kind {
             EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, term, .. }) => {
-                self.check_new_leader(node, *term, server.log_end, predecessors, report);
-                self.record_leader(node, *term, server.log_end);
+                let log_end = server.without_stray_entries(server.log_end, predecessors);
+                self.check_new_leader(node, *term, log_end, predecessors, report);
+                self.record_leader(node, *term, log_end);
             }
             EventKind::Fact(Fact::ConfigurationInUse { configuration, .. }) => {
-                let before = self.in_use.get(&node).map_or(&self.configuration, |[now, _]| now).clone();
-                self.in_use.insert(node, [configuration.clone(), before]);
+                let before = self.configuration_of(node).clone();
+                let step = (event.at, event.cause);
+                self.in_use.insert(node, InUse { configuration: configuration.clone(), before, step });
             }
             // A recording of real nodes reports the whole state of this one.
-            EventKind::Sight { node: sight, .. } => {
-                let (_, in_use) = &sight.configuration;
-                self.in_use.insert(node, [in_use.clone(), in_use.clone()]);
-                if sight.role == RoleName::Leader {
-                    self.record_leader(node, sight.hard_state.current_term, sight.last_log());
-                }
+            EventKind::Sight { node: sight, .. } if sight.role == RoleName::Leader => {
+                self.record_leader(node, sight.hard_state.current_term, sight.last_log());
             }
             EventKind::Crash { .. } => {
                 self.in_use.remove(&node);
@@ -101,7 +110,7 @@ impl Commits {
                 check_monotonic(node, "committed", server.commit_index, *index, report);
                 // The present role does not tell: a leader that commits its own removal has already stepped down.
                 if self.leaders.contains_key(&(event.term, node)) {
-                    self.check_commit(node, event.term, *index, servers, predecessors, report);
+                    self.check_commit(node, event, *index, servers, predecessors, report);
                 }
             }
             EventKind::Apply { entry, .. } => check_apply(node, server.last_applied, entry.index, report),
@@ -111,6 +120,10 @@ impl Commits {
             }
             _ => {}
         }
+    }
+
+    fn configuration_of(&self, node: NodeId) -> &Arc<Configuration> {
+        self.in_use.get(&node).map_or(&self.configuration, |in_use| &in_use.configuration)
     }
 
     fn record_leader(&mut self, leader: NodeId, term: Term, log_end: EntryId) {
@@ -148,12 +161,13 @@ impl Commits {
     fn check_commit(
         &mut self,
         leader: NodeId,
-        term: Term,
+        event: &Event,
         index: Index,
         servers: &KnownServers,
         predecessors: &Predecessors,
         report: &mut EventViolations<'_>,
     ) {
+        let term = event.term;
         let server = servers.get(leader);
         let Some(entry) = predecessors.at(server.log_end, index) else {
             // A recording may have only the end of the leader's log.
@@ -166,7 +180,7 @@ impl Commits {
         };
         // A recording may report later, or never, what other servers have on disk.
         if !predecessors.has_begun_late() {
-            self.check_on_majority(leader, entry, servers, predecessors, report);
+            self.check_on_majority(leader, event, entry, servers, predecessors, report);
         }
         // A leader of a later term must have the entry too, even if it was elected before the old leader commits.
         for (&(later, successor), &log_end) in self.leaders.range((term.next(), NodeId(0))..) {
@@ -189,18 +203,23 @@ impl Commits {
     fn check_on_majority(
         &self,
         leader: NodeId,
+        event: &Event,
         entry: EntryId,
         servers: &KnownServers,
         predecessors: &Predecessors,
         report: &mut EventViolations<'_>,
     ) {
-        let holds = |id: NodeId| servers.may_have_stored(id, entry, predecessors);
-        let initial = [self.configuration.clone(), self.configuration.clone()];
-        // The leader may have started to use the next configuration in the same step in which it committed.
-        let configurations = self.in_use.get(&leader).unwrap_or(&initial);
-        if !configurations.iter().any(|configuration| configuration.decides(0, holds)) {
+        let holds = |id: NodeId| servers.has_stored(id, entry, predecessors);
+        // The event of a commit comes at the end of its step, in which the leader may have gone on to the next
+        // configuration. In any later step, the former configuration no longer counts.
+        let just_changed = self.in_use.get(&leader).filter(|in_use| in_use.step == (event.at, event.cause));
+        if just_changed.is_some_and(|in_use| in_use.before.decides(0, holds)) {
+            return;
+        }
+        let configuration = self.configuration_of(leader);
+        if !configuration.decides(0, holds) {
             // In a joint configuration, the report counts the set of voters that lacks its majority.
-            let voters = configurations[0].undecided(holds);
+            let voters = configuration.undecided(holds);
             let holders: Vec<NodeId> = voters.iter().copied().filter(|id| holds(*id)).collect();
             report.broken(
                 Property::Durability,

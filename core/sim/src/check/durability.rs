@@ -109,10 +109,10 @@ impl DurabilityCheck {
                     self.may_lose.remove(&node);
                 }
             }
-            EventKind::Restart { hard_state, last, .. } => {
+            EventKind::Restart { hard_state, last, snapshot_index } => {
                 self.may_lose.remove(&node);
                 self.check_vote_after_restart(node, *hard_state, report);
-                check_log_after_restart(node, server, *last, predecessors, report);
+                check_log_after_restart(node, server, *last, *snapshot_index, predecessors, report);
             }
             EventKind::Wipe => {
                 self.votes.remove(&node);
@@ -197,7 +197,11 @@ fn check_acknowledgement(
     predecessors: &Predecessors,
     report: &mut EventViolations<'_>,
 ) {
-    let durable = predecessors.common(server.log_end, server.disk_end);
+    // A disk with stray entries reports the same last entry with the snapshot and without it, so either may be true.
+    let [log_end, disk_end] =
+        [server.log_end, server.disk_end].map(|end| server.without_stray_entries(end, predecessors));
+    let durable =
+        predecessors.common(server.log_end, server.disk_end).max(predecessors.common(log_end, disk_end));
     if durable < index {
         report.broken(
             Property::Durability,
@@ -245,10 +249,12 @@ fn check_log_after_restart(
     node: NodeId,
     server: &KnownServer,
     last: EntryId,
+    snapshot_index: Index,
     predecessors: &Predecessors,
     report: &mut EventViolations<'_>,
 ) {
-    let found = predecessors.common(last, server.disk_end);
+    // A snapshot stands for all entries up to its index, whichever they were.
+    let found = predecessors.common(last, server.disk_end).max(snapshot_index);
     // The disk may or may not have made the truncations that were made in memory.
     let kept = server.disk_end.index.min(server.uncut);
     if found < kept {

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{
-    AppendEntriesReply, AppendOutcome, Body, Entry, EntryId, Fact, HardState, Incarnation, Index,
-    InstallSnapshotReply, Message, NodeId, Payload, RoleName, RoleReason, Term, VoteReply,
+    AppendEntriesReply, AppendOutcome, Body, Configuration, Entry, EntryId, Fact, HardState, Incarnation,
+    Index, InstallSnapshot, InstallSnapshotReply, Message, NodeId, Payload, RoleName, RoleReason, Term,
+    VoteReply,
 };
 
 use super::Checks;
@@ -151,6 +152,36 @@ impl History {
         let outcome = Some(machine.apply_with(&command.encode(), false));
         let digest = machine.digest();
         self.on(node, EventKind::Apply { entry: entry(id, command), outcome, digest })
+    }
+
+    /// The server applies a command with this outcome, and its data stay the same.
+    pub(super) fn reports(
+        &mut self,
+        node: u32,
+        id: Id,
+        command: &KvCommand,
+        outcome: Outcome,
+    ) -> &mut History {
+        let digest = self.machines[node as usize].digest();
+        self.on(node, EventKind::Apply { entry: entry(id, command), outcome: Some(outcome), digest })
+    }
+
+    /// The server gets the state of `leader` as a snapshot, and installs it.
+    pub(super) fn gets_snapshot(&mut self, node: u32, leader: u32, last_included: Id) -> &mut History {
+        let machine = self.machines[leader as usize].clone();
+        let body = Body::InstallSnapshot(InstallSnapshot {
+            round: 1,
+            last_included: id(last_included),
+            configuration: Configuration::of_size(3).into(),
+            offset: 0,
+            data: machine.snapshot(),
+            done: true,
+        });
+        self.machines[node as usize] = machine;
+        let (from, to) = (NodeId(leader), NodeId(node));
+        let payload = Arc::new(NetworkPayload::Peer(Message { from, to, term: Term(1), body }));
+        self.on(node, EventKind::Deliver { message: 0, from: from.into(), to: to.into(), payload });
+        self.installs(node, last_included)
     }
 
     pub(super) fn installs(&mut self, node: u32, last_included: Id) -> &mut History {

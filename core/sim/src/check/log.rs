@@ -1,6 +1,6 @@
 //! Checks of leader-append-only and log-matching.
 
-use mini_raft_protocol::{Entry, EntryId, Index, NodeId};
+use mini_raft_protocol::{Entry, EntryId, Fact, Index, NodeId};
 
 use super::predecessors::{Mismatch, Predecessors};
 use super::property::Property;
@@ -23,12 +23,21 @@ pub(super) fn observe(
         EventKind::Append { entries } => {
             let before_index = entries.first().map_or(Index::ZERO, |first| first.index.prev());
             // The entry that the new ones follow in this server's log. If it is unknown, the log's last entry stands in.
-            let before = predecessors.at(server.log_end, before_index).unwrap_or(server.log_end);
+            let before = server.entry_at(before_index, predecessors).unwrap_or(server.log_end);
             check_and_record(node, before, entries, predecessors, report);
         }
         // A recording of real nodes reports the whole state of this one.
         EventKind::Sight { node: sight, .. } => {
             check_and_record(node, sight.before, &sight.entries, predecessors, report)
+        }
+        EventKind::Fact(Fact::SnapshotInstalled { last_included, kept: 1.. }) => {
+            if let Some((kept, before)) = server.first_stray_entry(*last_included, predecessors) {
+                let detail = format!(
+                    "{node} keeps {kept} after a snapshot that ends with {last_included}, but that entry was written \
+                     after {before}."
+                );
+                report.broken(Property::LogMatching, detail, [kept.index], [node]);
+            }
         }
         EventKind::Truncate { .. } | EventKind::Snapshot { .. } => {}
         _ => return,

@@ -5,13 +5,16 @@
 //! for any length of time, because what they remember is small and shared between clones. The term of an entry and its
 //! origin stand for all entries of that term (see `predecessors.rs`), and the checks forget what every node has compacted.
 //!
+//! A check judges what the servers did, and never what a rule says that they would do: a run may leave out any rule.
+//!
 //! | property | file |
 //! |---|---|
 //! | election-safety, vote-once, term-monotonic | `election`; `initial` for the terms of given entries |
 //! | leader-append-only, log-matching | `log` |
 //! | leader-completeness, commit-monotonic | `commit` |
 //! | durability | `durability` |
-//! | state-machine-safety, exactly-once | `state` |
+//! | state-machine-safety | `state` |
+//! | exactly-once | `requests` |
 //! | linearizability | `linearizability` |
 
 mod commit;
@@ -23,6 +26,7 @@ mod log;
 mod predecessors;
 mod property;
 mod report;
+mod requests;
 mod sequence;
 mod server;
 mod state;

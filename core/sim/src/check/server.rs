@@ -38,6 +38,9 @@ pub(super) struct KnownServer {
     /// The last index that its previous snapshot covers. A crash may bring that snapshot back, if the new one is not on
     /// disk yet.
     pub(super) older_snapshot_index: Index,
+    /// The last snapshot after which it has kept *stray* entries: those of a log that does not match the snapshot.
+    /// While they are there, the last entry of its log does not tell which entries come before them.
+    mismatched_snapshot: EntryId,
 }
 
 impl KnownServers {
@@ -45,23 +48,15 @@ impl KnownServers {
         KnownServers { by_id: configuration.voters().iter().map(|id| (*id, KnownServer::EMPTY)).collect() }
     }
 
-    /// Returns whether the server's state is unknown, because it has no event in the recording yet.
-    pub(super) fn is_unseen(&self, id: NodeId) -> bool {
-        !self.by_id.contains_key(&id)
-    }
-
     /// Returns the known state of a server. A server without events is empty.
     pub(super) fn get(&self, id: NodeId) -> &KnownServer {
         self.by_id.get(&id).unwrap_or(&KnownServer::EMPTY)
     }
 
-    /// Returns whether a server has this entry on its disk, or had it on a disk that was wiped. A server that was never
-    /// seen may have any entry.
-    pub(super) fn may_have_stored(&self, id: NodeId, entry: EntryId, predecessors: &Predecessors) -> bool {
+    /// Returns whether a server has this entry on its disk, or had it on a disk that was wiped.
+    pub(super) fn has_stored(&self, id: NodeId, entry: EntryId, predecessors: &Predecessors) -> bool {
         let server = self.get(id);
-        self.is_unseen(id)
-            || predecessors.contains(server.disk_end, entry)
-            || predecessors.contains(server.wiped_end, entry)
+        predecessors.contains(server.disk_end, entry) || predecessors.contains(server.wiped_end, entry)
     }
 
     /// Returns the last index that every server has compacted, and that the log on each disk has in common with the
@@ -94,10 +89,38 @@ impl KnownServer {
         last_applied: Index::ZERO,
         snapshot_index: Index::ZERO,
         older_snapshot_index: Index::ZERO,
+        mismatched_snapshot: EntryId::ZERO,
     };
 
     pub(super) fn leads(&self, term: Term) -> bool {
         self.role == RoleName::Leader && self.role_term == term
+    }
+
+    /// Returns the entry at `index` in its log in memory; `None` if the log is shorter, or the entry is unknown.
+    pub(super) fn entry_at(&self, index: Index, predecessors: &Predecessors) -> Option<EntryId> {
+        let end =
+            if index <= self.mismatched_snapshot.index { self.mismatched_snapshot } else { self.log_end };
+        predecessors.at(end, index)
+    }
+
+    /// Returns the end of its log in memory or on disk, which is `end`, if stray entries are left out.
+    pub(super) fn without_stray_entries(&self, end: EntryId, predecessors: &Predecessors) -> EntryId {
+        let snapshot = self.mismatched_snapshot;
+        let is_stray =
+            snapshot != EntryId::ZERO && end.index > snapshot.index && !predecessors.contains(end, snapshot);
+        if is_stray { snapshot } else { end }
+    }
+
+    /// If the server keeps its entries after this snapshot, and they are stray: returns the first of them, and the entry
+    /// after which that one was written.
+    pub(super) fn first_stray_entry(
+        &self,
+        snapshot: EntryId,
+        predecessors: &Predecessors,
+    ) -> Option<(EntryId, EntryId)> {
+        let first = predecessors.at(self.log_end, snapshot.index.next())?;
+        let before = predecessors.at(self.log_end, snapshot.index)?;
+        (before != snapshot).then_some((first, before))
     }
 
     /// Follows an event of this server. It checks nothing.
@@ -106,6 +129,11 @@ impl KnownServer {
             EventKind::Fact(Fact::RoleChanged { to, term, .. }) => {
                 self.role = *to;
                 self.role_term = *term;
+            }
+            EventKind::Fact(Fact::SnapshotInstalled { last_included, kept: 1.. })
+                if self.first_stray_entry(*last_included, predecessors).is_some() =>
+            {
+                self.mismatched_snapshot = *last_included;
             }
             EventKind::Append { entries } => {
                 if let Some(last) = entries.last() {
@@ -116,8 +144,8 @@ impl KnownServer {
                 let last = from.prev();
                 self.uncut = self.uncut.min(last);
                 if last < self.log_end.index {
-                    self.log_end = predecessors
-                        .at(self.log_end, last)
+                    self.log_end = self
+                        .entry_at(last, predecessors)
                         .unwrap_or(EntryId { term: self.log_end.term, index: last });
                 }
             }
@@ -154,6 +182,7 @@ impl KnownServer {
                     last_applied: node.last_applied,
                     snapshot_index: node.before.index,
                     older_snapshot_index: node.before.index,
+                    mismatched_snapshot: EntryId::ZERO,
                 };
             }
             EventKind::Crash { .. } => self.role = RoleName::Follower,
@@ -165,6 +194,11 @@ impl KnownServer {
                 self.last_applied = *snapshot_index;
                 self.snapshot_index = *snapshot_index;
                 self.older_snapshot_index = *snapshot_index;
+                // The crash may have brought back an older snapshot.
+                if *snapshot_index < self.mismatched_snapshot.index {
+                    let older = predecessors.at(self.mismatched_snapshot, *snapshot_index);
+                    self.mismatched_snapshot = older.unwrap_or(EntryId::ZERO);
+                }
             }
             EventKind::Wipe => {
                 *self = KnownServer { wiped_end: self.wiped_end.max(self.disk_end), ..KnownServer::EMPTY };
@@ -173,9 +207,11 @@ impl KnownServer {
         }
     }
 
-    /// Installs a snapshot (Figure 13, rules 6 to 8).
+    /// Installs a snapshot (Figure 13, rules 6 to 8). If the server has kept stray entries, its log ends as before.
     fn install(&mut self, last_included: EntryId, predecessors: &Predecessors) {
-        if !predecessors.contains(self.log_end, last_included) {
+        let has_stray_entries =
+            last_included == self.mismatched_snapshot && self.log_end.index > last_included.index;
+        if !has_stray_entries && !predecessors.contains(self.log_end, last_included) {
             self.log_end = last_included;
             self.uncut = self.uncut.min(predecessors.common(self.disk_end, last_included));
         }

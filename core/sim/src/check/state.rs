@@ -1,27 +1,23 @@
-//! Checks of state-machine-safety and exactly-once.
+//! Checks of state-machine-safety.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use mini_raft_protocol::{Entry, Index, NodeId, Payload, Term};
 
 use super::predecessors::content;
 use super::property::Property;
 use super::report::EventViolations;
+use super::requests::Requests;
 use super::sequence::Sequence;
-use crate::cluster::event::{ClientAnswer, Event, EventKind, NetworkPayload};
-use crate::kv::{ClientId, KvCommand, KvMachine, Outcome};
+use crate::cluster::event::{Event, EventKind};
+use crate::kv::Outcome;
 
-/// The first server to apply an index defines the expected entry and its outcome there. A separate state machine
-/// recognizes retried requests, and knows their first outcome.
+/// The first server to apply an index defines the expected entry and its outcome there.
 #[derive(Clone, Debug)]
 pub(super) struct States {
-    machine: KvMachine,
-    /// The last applied request of each client and its outcome. They are never forgotten.
-    last: BTreeMap<ClientId, (u64, Outcome)>,
+    requests: Requests,
     /// The applied entries, by index.
     applied: Sequence<AppliedEntry>,
-    /// The digest of each server's state, if it is known.
-    digests: BTreeMap<NodeId, u64>,
     /// The servers whose state differs from the other servers'. This is reported once, until their state is the same
     /// again.
     diverged: BTreeSet<NodeId>,
@@ -35,63 +31,34 @@ struct AppliedEntry {
     content: u64,
     outcome: Option<Outcome>,
     digest: u64,
-    /// Set if the entry repeats a request. Boxed, because that is rare and the value is large.
-    retry: Option<Box<Retry>>,
-}
-
-/// A repeated request, which must not be applied again.
-#[derive(Clone, Debug)]
-struct Retry {
-    client: ClientId,
-    request: u64,
-    /// The last applied request of this client: the same one, or a later one.
-    last: u64,
-    /// The expected outcome.
-    outcome: Outcome,
+    /// Set if the entry repeats a request: the last applied request of its client, which is the same or a later one.
+    last_request: Option<u64>,
 }
 
 impl Default for States {
     fn default() -> States {
-        States {
-            machine: KvMachine::new(),
-            last: BTreeMap::new(),
-            applied: Sequence::starting_at(1),
-            digests: BTreeMap::new(),
-            diverged: BTreeSet::default(),
-        }
+        States { requests: Requests::default(), applied: Sequence::starting_at(1), diverged: BTreeSet::new() }
     }
 }
 
 impl States {
-    /// Checks each applied entry and each answer to a client, and follows the digest of each server's state machine.
+    /// Checks each applied entry and each answer to a client.
     pub(super) fn observe(&mut self, event: &Event, report: &mut EventViolations<'_>) {
         let Some(node) = event.node else {
             return;
         };
+        self.requests.observe(node, event, report);
         match &event.kind {
             EventKind::Apply { entry, outcome, digest } => {
                 self.check_apply(node, entry, outcome.as_ref(), *digest, report);
-                self.digests.insert(node, *digest);
-            }
-            EventKind::Send { payload, .. } => {
-                if let NetworkPayload::Reply { client, request, answer: ClientAnswer::Done { outcome, .. } } =
-                    &**payload
-                {
-                    self.check_reply(node, client, *request, outcome, report);
-                }
             }
             // A recording of real nodes reports the whole state of this one.
             EventKind::Sight { node: sight, .. } => {
-                self.digests.remove(&node);
                 let next = sight.last_applied.next().0;
                 if next > self.applied.end() {
                     // The earlier entries were applied before the recording began.
                     self.applied = Sequence::starting_at(next);
                 }
-            }
-            // The server's new state does not come from applying an entry.
-            EventKind::Restart { .. } | EventKind::Snapshot { .. } => {
-                self.digests.remove(&node);
             }
             _ => {}
         }
@@ -117,13 +84,6 @@ impl States {
         report: &mut EventViolations<'_>,
     ) {
         let index = entry.index.0;
-        // After a restart or a snapshot, the server's own digest is unknown. The previous index's digest stands in
-        // for it.
-        let digest_before = self
-            .digests
-            .get(&node)
-            .or_else(|| self.applied.get(index.saturating_sub(1)).map(|applied| &applied.digest))
-            .copied();
         if index == self.applied.end() {
             let applied = AppliedEntry {
                 by: node,
@@ -131,79 +91,32 @@ impl States {
                 content: applied_content(entry),
                 outcome: outcome.cloned(),
                 digest,
-                retry: self.apply(entry).map(Box::new),
+                last_request: self.requests.apply_first(entry, outcome),
             };
             self.applied.push(applied);
         }
+        let last_request = self.applied.get(index).and_then(|applied| applied.last_request);
+        let wrong_retry = self.requests.apply(node, entry, outcome, digest, last_request);
         let Some(applied) = self.applied.get(index) else {
             return;
         };
-        let wrong = compare(node, entry, outcome, digest, digest_before, applied);
         let had_diverged = self.diverged.contains(&node);
         if applied.digest == digest {
             self.diverged.remove(&node);
         } else {
             self.diverged.insert(node);
         }
-        let Some((property, detail)) = wrong else { return };
-        // A state that differs once goes on differing after every entry. That is reported only the first time.
-        let is_repetition =
-            had_diverged && is_same_entry(entry, applied) && property == Property::StateMachineSafety;
-        if !is_repetition {
-            report.broken(property, detail, [entry.index], BTreeSet::from([applied.by, node]));
-        }
-    }
-
-    /// Applies the entry to the separate state machine. Returns the request if it is a repeated one.
-    fn apply(&mut self, entry: &Entry) -> Option<Retry> {
-        let Payload::Command(bytes) = &entry.payload else {
-            return None;
-        };
-        let KvCommand { client, request, .. } = KvCommand::decode(bytes).ok()?;
-        if request == 0 {
-            // A request without a number cannot be told from its repetition.
-            return None;
-        }
-        let last = self.last.get(&client).map_or(0, |(request, _)| *request);
-        let outcome = self.machine.apply(bytes);
-        if request <= last {
-            return Some(Retry { client, request, last, outcome });
-        }
-        if !matches!(outcome, Outcome::Expired(_)) {
-            self.last.insert(client, (request, outcome));
-        }
-        None
-    }
-
-    /// Checks that a client is told the outcome that its request had when it was applied. Reads are not checked,
-    /// because they are not in the log.
-    fn check_reply(
-        &self,
-        node: NodeId,
-        client: &ClientId,
-        request: u64,
-        answered: &Outcome,
-        report: &mut EventViolations<'_>,
-    ) {
-        if matches!(answered, Outcome::Value(_) | Outcome::Expired(_)) {
+        // An entry is reported for one reason only: the one that explains the others.
+        let (property, detail) = if let Some(detail) = different_entry(node, entry, applied) {
+            (Property::StateMachineSafety, detail)
+        } else if let Some(detail) = wrong_retry {
+            (Property::ExactlyOnce, detail)
+        } else if !had_diverged && let Some(detail) = different_state(node, entry, outcome, digest, applied) {
+            (Property::StateMachineSafety, detail)
+        } else {
             return;
-        }
-        let wrong = match self.last.get(client) {
-            Some((last, outcome)) if *last == request => {
-                (outcome != answered).then(|| format!("the first time it came to \"{outcome}\""))
-            }
-            // Only the outcome of a client's last request is remembered, so a late answer cannot be checked.
-            Some((last, _)) if *last > request => None,
-            _ => Some("it was never applied".to_owned()),
         };
-        if let Some(wrong) = wrong {
-            report.broken(
-                Property::ExactlyOnce,
-                format!("{node} tells {client} that its request {request} came to \"{answered}\"; {wrong}."),
-                [],
-                [node],
-            );
-        }
+        report.broken(property, detail, [entry.index], BTreeSet::from([applied.by, node]));
     }
 }
 
@@ -213,72 +126,52 @@ fn applied_content(entry: &Entry) -> u64 {
     content(if let Payload::Command(_) = entry.payload { &entry.payload } else { &Payload::Noop })
 }
 
-/// Returns whether others applied the same entry at this index, so that only the outcome can differ.
-fn is_same_entry(entry: &Entry, applied: &AppliedEntry) -> bool {
-    applied.term == entry.term && applied.content == applied_content(entry)
+/// Returns the evidence if this server applies another entry than the first server did at this index.
+fn different_entry(node: NodeId, entry: &Entry, applied: &AppliedEntry) -> Option<String> {
+    let id = entry.id();
+    let AppliedEntry { by, term, .. } = applied;
+    if *term != entry.term {
+        Some(format!(
+            "{node} applied {id} at index {}, where {by} applied an entry of term {term}.",
+            id.index
+        ))
+    } else if applied.content != applied_content(entry) {
+        Some(format!("{node} applied another command with {id} than {by}."))
+    } else {
+        None
+    }
 }
 
-/// Returns the property that this server violates by applying `entry` with this outcome and digest, with the evidence.
-///
-/// `applied` is what the first server did at this index. A repeated request must leave the digest at
-/// `digest_before`.
-fn compare(
+/// Returns the evidence if the same entry leads to other data or to another outcome than on the first server.
+fn different_state(
     node: NodeId,
     entry: &Entry,
     outcome: Option<&Outcome>,
     digest: u64,
-    digest_before: Option<u64>,
     applied: &AppliedEntry,
-) -> Option<(Property, String)> {
+) -> Option<String> {
     let id = entry.id();
     let by = applied.by;
-    if applied.term != entry.term {
-        let other = applied.term;
-        let detail = format!(
-            "{node} applied {id} at index {}, where {by} applied an entry of term {other}.",
-            id.index
-        );
-        return Some((Property::StateMachineSafety, detail));
+    if applied.digest != digest {
+        return Some(format!("{node} came to another state than {by} with {id}."));
     }
-    if applied.content != applied_content(entry) {
-        let detail = format!("{node} applied another command with {id} than {by}.");
-        return Some((Property::StateMachineSafety, detail));
-    }
-    if let Some(retry) = &applied.retry {
-        let Retry { client, request, last, .. } = &**retry;
-        if digest_before.is_some_and(|digest_before| digest_before != digest) {
-            let again =
-                if last == request { "again".to_owned() } else { format!("after its request {last}") };
-            let detail = format!("{node} applied request {request} of {client} {again}, with {id}.");
-            return Some((Property::ExactlyOnce, detail));
-        }
-        if outcome != Some(&retry.outcome) {
-            let now = outcome.map(Outcome::to_string).unwrap_or_default();
-            let detail = format!(
-                "Request {request} of {client}, retried with {id}, came to \"{now}\" on {node}; the first time it came to \"{}\".",
-                retry.outcome
-            );
-            return Some((Property::ExactlyOnce, detail));
+    match (outcome?, applied.outcome.as_ref()?) {
+        // Both servers refuse the request. The time only helps the client to open a new session.
+        (Outcome::Expired(_), Outcome::Expired(_)) => None,
+        (ours, theirs) if ours == theirs => None,
+        (ours, theirs) => {
+            Some(format!("The command of {id} came to \"{ours}\" on {node}, but to \"{theirs}\" on {by}."))
         }
     }
-    if applied.digest != digest || applied.outcome.as_ref() != outcome {
-        let detail = format!("{node} came to another state than {by} with {id}.");
-        return Some((Property::StateMachineSafety, detail));
-    }
-    None
 }
 
 #[cfg(test)]
 mod tests {
     use super::super::history::{History, append};
     use crate::cluster::EventKind;
-    use crate::kv::{ClientId, KvCommand, Op, Outcome};
+    use crate::kv::Outcome;
+    use mini_raft_protocol::time::Micros;
     use mini_raft_protocol::{Configuration, Entry, Index, Payload, Term};
-
-    fn swap(request: u64, expected: Option<&str>, value: &str) -> KvCommand {
-        let op = Op::Cas { key: "k".into(), expected: expected.map(Into::into), value: value.into() };
-        KvCommand { client: ClientId::new("c1"), request, op, stamp: None }
-    }
 
     /// Two servers that apply different entries at the same index violate state-machine-safety.
     #[test]
@@ -316,81 +209,17 @@ mod tests {
         assert_eq!(history.details(), ["node-1 came to another state than node-0 with 1@1."]);
     }
 
-    /// A server that restarts applies its log again, and reaches the same states.
     #[test]
-    fn a_log_is_applied_again_after_a_restart() {
-        let log = [append("c1", 1, "a"), append("c1", 2, "b"), append("c1", 2, "b")];
-        let mut history = History::new();
-        for _ in 0..2 {
-            for (index, command) in (1..).zip(&log) {
-                history.applies(0, (1, index), command);
-            }
-            history.crashes(0).restarts(0, 1, None, (0, 0));
-        }
-        assert_eq!(history.broken(), [""; 0]);
-    }
-
-    /// A retried request that changes the state violates exactly-once, on every server that applies it.
-    #[test]
-    fn a_retry_is_applied_again() {
+    fn refusals_may_differ_in_their_time_but_other_outcomes_must_be_equal() {
         let request = append("c1", 1, "a");
         let mut history = History::new();
-        for node in 0..2 {
-            history.applies_without_session(node, (1, 1), &request);
-        }
+        history.reports(0, (1, 1), &request, Outcome::Expired(Micros(5)));
+        history.reports(1, (1, 1), &request, Outcome::Expired(Micros(9)));
         assert_eq!(history.broken(), [""; 0]);
-        for node in 0..2 {
-            history.applies_without_session(node, (1, 2), &request);
-        }
-        assert_eq!(history.broken(), ["exactly-once"]);
+        history.reports(2, (1, 1), &request, Outcome::TooLong);
         assert_eq!(
             history.details(),
-            [
-                "node-0 applied request 1 of c1 again, with 2@1.",
-                "node-1 applied request 1 of c1 again, with 2@1."
-            ]
-        );
-    }
-
-    /// A retried request with another outcome violates exactly-once, even if it changes nothing.
-    #[test]
-    fn a_retry_with_another_outcome_is_a_violation() {
-        let request = swap(1, None, "a");
-        let mut history = History::new();
-        history.applies(0, (1, 1), &request).applies(0, (1, 2), &request);
-        assert_eq!(history.broken(), [""; 0]);
-        history.applies_without_session(0, (1, 3), &request);
-        assert_eq!(history.broken(), ["exactly-once"]);
-    }
-
-    /// A request that arrives after a later one of the same client is not applied.
-    #[test]
-    fn an_older_request_is_applied() {
-        let mut history = History::new();
-        history.applies(0, (1, 1), &append("c1", 2, "b")).applies(0, (1, 2), &append("c1", 1, "a"));
-        assert_eq!(history.broken(), [""; 0]);
-        history.applies_without_session(0, (1, 3), &append("c1", 1, "a"));
-        assert_eq!(history.details(), ["node-0 applied request 1 of c1 after its request 2, with 3@1."]);
-    }
-
-    /// A server that tells a client another outcome than the first, or the outcome of a request that was never applied,
-    /// violates exactly-once.
-    #[test]
-    fn a_client_gets_another_outcome() {
-        let mut history = History::new();
-        history.applies(0, (1, 1), &swap(1, None, "a"));
-        history.answers(0, "c1", 1, Outcome::Swapped(true)).answers(1, "c1", 1, Outcome::Swapped(true));
-        // The result of a read is not in the log, and the outcome of an older request is forgotten.
-        history.answers(0, "c1", 2, Outcome::Value(None)).answers(0, "c1", 0, Outcome::Stale);
-        assert_eq!(history.broken(), [""; 0]);
-        history.answers(0, "c1", 1, Outcome::Swapped(false));
-        assert_eq!(history.broken(), ["exactly-once"]);
-
-        let mut history = History::new();
-        history.answers(0, "c1", 1, Outcome::Done);
-        assert_eq!(
-            history.details(),
-            ["node-0 tells c1 that its request 1 came to \"done\"; it was never applied."]
+            ["The command of 1@1 came to \"too long\" on node-2, but to \"session expired\" on node-0."]
         );
     }
 }

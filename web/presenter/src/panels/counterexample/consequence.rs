@@ -76,6 +76,10 @@ pub(super) fn behaviour(rule: Rule, node: &str) -> [String; 2] {
         Rule::WriteFailureStops => {
             [tr!("{node} goes on after a write to its disk has failed."), String::new()]
         }
+        Rule::SessionsExpireByLog => [
+            tr!("{node} decides by its own clock whether a session has expired."),
+            tr!("{node} decides that by the time in the log entry."),
+        ],
         Rule::ExpiredRequestRefused => [
             tr!("{node} applies a request whose session has expired."),
             tr!("{node} refuses it: it may have been applied before."),
@@ -218,8 +222,8 @@ pub(super) fn consequence(rule: Rule) -> &'static str {
         }
         Rule::SnapshotCarriesSessions => {
             t!(
-                "The server forgets which requests are done, so it handles a retry differently from the other \
-                 servers."
+                "The server forgets which requests are done. Unlike the other servers, it can refuse a new request, \
+                 or apply a retry again."
             )
         }
         Rule::ForgetfulNotCounted => {
