@@ -129,6 +129,19 @@ pageTest("A task says when it has failed, and a shown solution does not count", 
   await paused(page);
 });
 
+pageTest("The main button plays a task with the timeout that its fields show", { fragment: "#lesson=4.6" }, async ({ page }) => {
+  await taskIsOpen(page);
+  const shortest = page.getByRole("textbox", { name: /^Election timeout, from/ });
+  await shortest.fill("900");
+  await press(page, "Start over");
+  await page.waitForFunction(() => document.querySelector(".timer-settings input").value === "150");
+  await shortest.fill("1500");
+  await page.getByRole("textbox", { name: /^… to/ }).fill("3000");
+  await press(page, "Play the run");
+  await says(page, "Solved.");
+  assert.equal(await shortest.inputValue(), "1500");
+});
+
 pageTest("A task offers the action that it needs, and ticks its parts", { fragment: "#lesson=13.5" }, async ({ page }) => {
   await select(page, "node-0");
   await menu(page, "node-0").getByRole("button", { name: "Remove", exact: true }).click();

@@ -24,6 +24,8 @@ use mini_raft_sim::kv::{ClientId, KvCommand, Op, Outcome};
 
 /// The number of servers for which the experiments are made.
 pub const SERVERS: usize = 5;
+/// The values that the card and the form offer, one after the other. The scripted client writes none of them.
+pub const CITIES: [&str; 4] = ["Oslo", "Paris", "Rome", "Seoul"];
 /// The clients that send the visitor's requests. Each has one request open at a time. More open requests would have too
 /// many possible orders for the check of linearizability.
 pub const CLIENTS: [&str; 8] = ["you", "you2", "you3", "you4", "you5", "you6", "you7", "you8"];
@@ -64,8 +66,10 @@ pub struct Results {
     /// Whether somebody has taken a server's vote away. Three are then no longer the majority, so nothing counts.
     has_lost_voter: bool,
     writes: Vec<Write>,
-    /// The last write that a server of a small side has removed, unless a retry has committed it since.
-    removed_write: Option<Write>,
+    /// The city of the last write that a server of a small side has removed. `None` if that had another value.
+    removed_city: Option<&'static str>,
+    /// The cities that any write of the visitor has committed.
+    committed_cities: BTreeSet<&'static str>,
 }
 
 /// A write of the visitor that is not committed, and may still be.
@@ -73,7 +77,8 @@ pub struct Results {
 pub struct Write {
     /// Its client, and its number there.
     pub request: (ClientId, u64),
-    op: Op,
+    /// Its value, if that is one of [`CITIES`].
+    city: Option<&'static str>,
     sent_at: Micros,
     /// Whether its client still waits for an answer.
     pub is_awaited: bool,
@@ -158,9 +163,9 @@ impl Results {
         &self.writes
     }
 
-    /// The last operation that a small side has stored, and has had to give up.
-    pub fn removed_write(&self) -> Option<&Op> {
-        self.removed_write.as_ref().map(|write| &write.op)
+    /// The last city that a small side has stored and has had to give up, unless this or another write has committed it.
+    pub fn city_without_majority(&self) -> Option<&'static str> {
+        self.removed_city.filter(|city| !self.committed_cities.contains(city))
     }
 
     /// Whether a client has by now waited in vain for this write, because too few servers run.
@@ -194,7 +199,7 @@ impl Results {
             (EventKind::Invoke { client, request, op }, _) if !matches!(op, Op::Get { .. }) => {
                 self.writes.push(Write {
                     request: (client.clone(), *request),
-                    op: op.clone(),
+                    city: CITIES.into_iter().find(|city| op.value().is_some_and(|value| **value == **city)),
                     sent_at: event.at,
                     is_awaited: true,
                     stored: None,
@@ -276,17 +281,17 @@ impl Results {
             }
             EventKind::Apply { entry, .. } => {
                 let committed = self.writes.remove(self.position_of(entry)?);
-                self.removed_write.take_if(|removed| removed.request == committed.request);
+                self.committed_cities.extend(committed.city);
                 return committed.has_outlasted_outage.then_some(Experiment::LeaveTwo);
             }
             EventKind::Truncate { from } => {
-                self.removed_write = Some(self.remove_entries(node, |entry| entry.index >= *from)?);
+                self.removed_city = self.remove_entries(node, |entry| entry.index >= *from)?.city;
                 return Some(Experiment::Heal);
             }
             // None of the writes is committed, so no snapshot contains them.
             EventKind::Snapshot { last_included: last, .. } => {
                 let is_gone = |entry: EntryId| entry.index <= last.index || entry.term < last.term;
-                self.removed_write = Some(self.remove_entries(node, is_gone)?);
+                self.removed_city = self.remove_entries(node, is_gone)?.city;
                 return Some(Experiment::Heal);
             }
             _ => {}

@@ -128,7 +128,9 @@ impl Attempt {
         }
         match self.page() {
             Page::Idea => false,
-            Page::Task(_) => self.state.was_shown || matches!(self.standing(run), Some(Standing::Failed(_))),
+            Page::Task(_) => {
+                self.is_shown(run.journal()) || matches!(self.standing(run), Some(Standing::Failed(_)))
+            }
             // These texts describe the script's run, whatever the student has done to this one.
             Page::Question | Page::Answer => true,
             // Without conditions, the script has no moment for each card, so only the student moves the run.

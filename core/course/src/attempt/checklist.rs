@@ -2,9 +2,12 @@
 
 use std::ops::Range;
 
+use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::World;
 use mini_raft_sim::scenario::Check;
+use serde_json::json;
 
 use super::begin_run::RunOf;
 use super::out_of_reach::{Obstacle, obstacle};
@@ -52,6 +55,11 @@ impl Status {
 }
 
 impl Requirement<'_> {
+    /// Since when it is true in the run of its task, if it is.
+    pub fn true_since(&self, run: &Run) -> Option<Micros> {
+        run.judges().first()?.true_since(&self.path)
+    }
+
     /// Whether it forbids something that cannot be undone. Within `while`, everything gets another chance.
     pub fn is_ban(&self) -> bool {
         !self.is_guard
@@ -115,8 +123,20 @@ pub(super) fn checklist<'c>(when: &'c Check, run: &Run) -> Vec<(Requirement<'c>,
     let Some((whole, judges_of_parts)) = run.judges().split_first() else { return Vec::new() };
     let holds = |path: &[usize]| whole.true_since(path).is_some();
     let mut list: Vec<(Requirement<'c>, Status)> = Vec::new();
-    for (part, alone) in requirements(when).into_iter().zip(judges_of_parts) {
-        let counts = holds(&part.path) && part.guards.iter().all(|guard| holds(guard));
+    let parts = requirements(when);
+    let mut bans = Vec::new();
+    for part in &parts {
+        if let Check::Not(banned) = part.check
+            && part.is_ban()
+            && !part.is_later
+        {
+            bans.push(&**banned);
+        }
+    }
+    for (part, alone) in parts.into_iter().zip(judges_of_parts) {
+        let has_its_turn = !part.is_later || list.iter().all(|(_, status)| *status == Status::Done);
+        let is_true = holds(&part.path) || (has_its_turn && is_cut_for(part.check, run.world()));
+        let counts = is_true && part.guards.iter().all(|guard| holds(guard));
         // A condition may ask for the same event twice. An event that counts for an earlier part was not too early.
         let was_true = alone.met_at().is_some()
             && !list.iter().any(|(earlier, _)| {
@@ -129,7 +149,7 @@ pub(super) fn checklist<'c>(when: &'c Check, run: &Run) -> Vec<(Requirement<'c>,
             // In a sequence, a ban may not have begun yet. So ask about the check inside its `not`.
             let banned = [&part.path[..], &[0]].concat();
             if holds(&banned) { Status::Broken } else { Status::Open }
-        } else if let Some(obstacle) = obstacle(part.check, run.world()) {
+        } else if let Some(obstacle) = obstacle(part.check, &bans, run.world()) {
             Status::OutOfReach(obstacle)
         } else if was_true {
             Status::WasTrue
@@ -139,6 +159,15 @@ pub(super) fn checklist<'c>(when: &'c Check, run: &Run) -> Vec<(Requirement<'c>,
         list.push((part, status));
     }
     list
+}
+
+/// Whether a check waits for any message to be lost at a cut link, and such a link is cut. The student has then done
+/// all that it asks for, even while time stands still.
+fn is_cut_for(check: &Check, world: &World) -> bool {
+    let Check::Event(event) = check else { return false };
+    let loss_on = |from: NodeId, to: NodeId| json!({"ev": "drop", "why": "cut", "from": from, "to": to});
+    event.ev() == "drop"
+        && world.network().links().any(|(from, to, link)| link.cut && event.matches(&loss_on(from, to)))
 }
 
 fn are_events_of_same_kind(one: &Check, other: &Check) -> bool {

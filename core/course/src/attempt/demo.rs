@@ -39,6 +39,7 @@ impl Attempt {
     /// Starts to demonstrate the current page, in the run that [`Attempt::rewind`] has just returned.
     pub fn demonstrate(&mut self, run: &Run) -> Demo {
         self.state.was_shown = matches!(self.page(), Page::Task(_));
+        self.state.own_moves.clear();
         let (steps, until) = self.steps_of_page(run.now());
         let mut demo = Demo::new(run, steps, until);
         // The usual pace would hurry past the heartbeats.

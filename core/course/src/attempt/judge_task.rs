@@ -38,25 +38,24 @@ impl Attempt {
     }
 
     /// Looks whether the current card or task is true in the lesson's run. If so, the task is solved. Returns whether
-    /// [`Attempt::met_at`] has changed.
+    /// that or [`Attempt::met_at`] has changed.
     pub fn judge(&mut self, run: &Run) -> bool {
         // Ask the judge directly: `standing` would also work out what is still unmet.
         let mut met_at = self.judge_index().and_then(|index| run.judges().get(index)?.met_at());
         if met_at.is_some() && self.has_wrong_steps(run) {
             met_at = None;
         }
-        if met_at == self.met_at {
-            return false;
-        }
+        let has_changed = met_at != self.met_at;
         self.met_at = met_at;
         if let Page::Task(task) = self.page()
             && met_at.is_some()
-            && !self.state.was_shown
             && !self.state.progress.solved.contains(&task)
+            && !self.is_shown(run.journal())
         {
             self.state.progress.solved.push(task);
+            return true;
         }
-        true
+        has_changed
     }
 
     /// When the current card or task came true, as of the last [`Attempt::judge`].

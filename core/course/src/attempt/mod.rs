@@ -4,11 +4,13 @@ mod begin_run;
 pub mod checklist;
 mod demo;
 mod judge_task;
+mod lost_majority;
 mod out_of_reach;
 mod own_actions;
 mod pace;
 mod pages;
 mod proof;
+mod shown_moves;
 #[cfg(test)]
 mod tests;
 
@@ -25,6 +27,7 @@ pub use self::demo::{Demo, DemoStep};
 pub use self::out_of_reach::Obstacle;
 pub use self::own_actions::{Rest, cuts, end_of_requests};
 pub use self::pages::{Page, pages};
+pub use self::shown_moves::ShownMoves;
 use crate::answer::{AnswerPart, is_same_answer};
 use crate::lesson::Lesson;
 use crate::lesson::guide::{About, CardPage, Select};
@@ -63,8 +66,11 @@ pub struct AttemptState {
     pub progress: LessonProgress,
     /// The number of hints that were given on this page.
     pub hints: usize,
-    /// Whether this run shows the solution of a task. The task then does not count as solved.
+    /// Whether *Show me* has begun this run of a task. [`Attempt::is_shown`] says whether that still matters.
     pub was_shown: bool,
+    /// The commands of the solution that the student has given in that run, each as its time in microseconds and its
+    /// position in the solution.
+    pub own_moves: Vec<(u64, usize)>,
     /// Whether the student wants to see more than the lesson has introduced.
     pub shows_everything: bool,
     /// Whether this run shows what a wrong answer would cause. No other page can go on with it.

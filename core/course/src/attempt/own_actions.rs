@@ -8,10 +8,12 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, World};
 use mini_raft_sim::scenario::Step;
+use mini_raft_sim::scenario_reader::Action;
 use mini_raft_sim::servers::running;
 
 use super::demo::follows_steps;
 use super::{Attempt, Page};
+use crate::parts::Part;
 
 /// How far a trial plays before it looks at the run again.
 const TRIAL_SLICE: Micros = Micros::from_millis(1);
@@ -68,6 +70,23 @@ impl Attempt {
     /// Whether the student has made some steps of the current page, but not all.
     pub fn is_partly_done(&self, run: &Run) -> bool {
         self.has_actions_on_page(run) && self.steps_left(run).is_some_and(|left| !left.is_empty())
+    }
+
+    /// Whether the student has made a whole step of the current page. One cut link of a partition is not one.
+    pub fn has_made_step(&self, run: &Run) -> bool {
+        self.steps_left(run).is_some_and(|left| left.len() < self.steps_to_demonstrate().len())
+    }
+
+    /// Whether the student has done nothing on the current card but try the actions that it introduces. Its text invites
+    /// that, on any server, link or message.
+    pub fn only_tries_new_actions(&self, journal: &[(Micros, Command)]) -> bool {
+        let mut invited = self.introduced_by(self.page());
+        // Only a server that is down can lose its disk.
+        if invited.has(Part::Wipe) {
+            invited = invited.with(Part::Power);
+        }
+        let is_invited = |(_, action): &(Micros, Command)| invited.has(Part::of_action(Action::of(action)));
+        self.actions_on_page(journal).is_some_and(|actions| actions.iter().all(is_invited))
     }
 
     /// Tries to finish the page in a copy of this run. `None` if the student has not begun it, or has done something

@@ -19,7 +19,7 @@ pub(super) fn first_task(number: usize) -> (Attempt, Run) {
     (attempt, run)
 }
 
-fn play(run: &mut Run, millis: u64) {
+pub(super) fn play(run: &mut Run, millis: u64) {
     run.run_until(run.now() + Micros::from_millis(millis), &mut Vec::new());
 }
 
@@ -79,8 +79,9 @@ pub(super) fn follow(hint: &Value, run: &mut Run, late_ms: u64) {
         let file = json!({"version": 1, "nodes": 5, "until_ms": 1, "expect": [timed]});
         let check =
             Scenario::from_json(&file.to_string()).expect("a condition").expect.remove(0).checks.remove(0);
+        let limit = run.now() + Micros::from_millis(10_000);
         while check.judge(run.world(), &[]).is_err() {
-            assert!(run.now() < Micros::from_millis(10_000), "waited in vain for {hint}");
+            assert!(run.now() < limit, "waited in vain for {hint}");
             play(run, 1);
         }
         play(run, late_ms);

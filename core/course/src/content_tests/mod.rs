@@ -2,6 +2,7 @@
 
 mod cards;
 mod claims;
+mod dead_ends;
 mod hints;
 mod introductions;
 mod tasks;

@@ -1,9 +1,11 @@
 //! The solutions of a task achieve it, and other attempts do not.
 
+use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::Command;
 use mini_raft_sim::judge::Standing;
 use mini_raft_sim::scenario::Step;
+use mini_raft_sweep::{sampled, short_or_full};
 
 use super::{lesson, lessons, steps};
 use crate::lesson::{Lesson, Task};
@@ -51,6 +53,27 @@ fn neither_waiting_nor_a_wrong_attempt_achieves_a_task() {
                     let is_met = matches!(standing, None | Some(Standing::Met(_)));
                     assert!(!is_met, "{stem}, task {number}, attempt {position}, {seed:?}: {standing:?}");
                 }
+            }
+        }
+    }
+}
+
+/// The page plays on after the end of a task's solution. At a lesson's speed, two simulated minutes take a student more
+/// than five.
+#[test]
+fn no_task_solves_itself_however_long_the_student_waits() {
+    for (stem, lesson) in lessons() {
+        for (number, task) in tasks(&lesson) {
+            let nothing = Vec::new();
+            for (position, steps) in [&nothing].into_iter().chain(&task.wrong).enumerate() {
+                let wait_s = if steps.is_empty() { 120 } else { sampled(short_or_full(15, 120)) };
+                let mut run = attempt(&lesson, task, steps, None);
+                for _ in 0..wait_s {
+                    if matches!(run.standing(0), Some(Standing::Open(_))) {
+                        run.run_until(run.now() + Micros::from_millis(1_000), &mut Vec::new());
+                    }
+                }
+                assert_eq!(run.judges()[0].met_at(), None, "{stem}, task {number}, attempt {position}");
             }
         }
     }

@@ -110,6 +110,8 @@ pub enum Msg {
     ShowExperiments(bool),
     /// Restarts the run with these settings.
     ApplySettings(TypedSettings),
+    /// Tells what the fields for the timers of a task show now. The run uses that as soon as it is to go on.
+    TypeTimers(TypedSettings),
     /// Shows this problem as a notice.
     Warn(Phrase),
     DismissNotice,

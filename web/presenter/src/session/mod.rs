@@ -76,7 +76,7 @@ pub use self::share::{PageFile, ShareView};
 pub use self::view_options::ViewOptions;
 use crate::msg::{
     Comparison, CourseMsg, Direction, Embedding, Follow, LiveMsg, Msg, OddsMsg, PageView, PlaybackMsg,
-    Projector, Regions, Selection, SelectionMsg,
+    Projector, Regions, Selection, SelectionMsg, TypedSettings,
 };
 use crate::stage_layout::geometry::VisitorSeat;
 use crate::text;
@@ -108,6 +108,8 @@ pub struct PageSession {
     pub share: ShareView,
     /// The settings of the run. If the user has typed invalid ones, those and their errors.
     pub settings: SettingsView,
+    /// What the fields for the timers of a task show. `None` until they have appeared.
+    typed_timers: Option<TypedSettings>,
     /// What the browser has to do.
     pub outbox: Outbox,
     branching: Branching,
@@ -130,6 +132,7 @@ impl PageSession {
         PageSession {
             player: Player::new(free_play.clone(), speed),
             settings: settings_view(free_play),
+            typed_timers: None,
             selection: SelectionState::default(),
             view_options: ViewOptions::default(),
             library,
@@ -178,7 +181,7 @@ impl PageSession {
             self.player.notices.refuse(text::lesson::ANSWER_FIRST.get());
         } else if self.would_change_question(&msg) {
             self.player.notices.refuse(text::lesson::CLUSTER_OF_QUESTION.get());
-        } else {
+        } else if self.use_typed_timers(&msg) {
             self.handle(msg);
         }
         if closes_strip {
@@ -284,6 +287,8 @@ impl PageSession {
         let run_id = self.run().id();
         let journal = self.run().timeline().journal().to_vec();
         let is_action = matches!(msg, Msg::Cluster(_) | Msg::MenuKey { .. });
+        // Undo, Redo and another branch only bring back moves that somebody has made before.
+        let makes_own_moves = !matches!(msg, Msg::Branch(_));
         let pauses_by_undo = is_undo_or_redo(&msg) && self.player.playback.is_meant_to_play();
         let is_handled =
             self.steer_message_log(&msg) || self.steer_between_runs(&msg) || self.steer_by_hand(&msg);
@@ -300,6 +305,9 @@ impl PageSession {
             run.copy = None;
             // After Undo, for example, it would go on without the step that was taken back.
             self.course.stop_demo();
+            if makes_own_moves {
+                self.course.note_own_moves(&journal, &mut self.player);
+            }
             self.course.pause_if_changed(&mut self.player);
             if is_action {
                 self.course.follow_action(&mut self.player);
@@ -387,6 +395,7 @@ impl PageSession {
             Msg::ShowRegions(regions) => self.regions = regions,
             Msg::ShowExperiments(is_open) => self.wants_experiments = Some(is_open),
             Msg::ApplySettings(typed) => self.settings.apply(typed, player, &mut self.course),
+            Msg::TypeTimers(typed) => self.typed_timers = Some(typed),
             Msg::Warn(problem) => player.notices.show(NoticeView::short(Tone::Bad, problem.get())),
             Msg::LeaveLanguage => player.notices.leave_language(),
             Msg::LanguageMissing => player.notices.show_language_error(),
@@ -441,6 +450,7 @@ impl PageSession {
             self.share = ShareView::default();
             self.story = Story::default();
             self.settings = settings_view(&self.player.run.scenario);
+            self.typed_timers = None;
         }
         if changes.new_run && self.run().is_lecture() {
             self.player.places.set_last_lecture(&self.player.run.place);

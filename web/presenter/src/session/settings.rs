@@ -3,13 +3,16 @@
 use mini_raft_core::scenario::{Mistakes, Scenario, Step, limits};
 use mini_raft_core::sim::{Command, Target};
 use mini_raft_core::time::Micros;
+use mini_raft_course::attempt::Action;
 use mini_raft_course::moves::by_hand;
+use mini_raft_course::parts::Part;
 use mini_raft_course::typed_logs::TypedNames;
 
 use super::course::Course;
 use super::player::Player;
 use super::run::ActiveRun;
-use crate::msg::TypedSettings;
+use super::{PageSession, moves_forward};
+use crate::msg::{CourseMsg, Msg, TypedSettings};
 use crate::text::settings::SETTINGS;
 use crate::{stored_english, text};
 
@@ -47,6 +50,35 @@ impl SettingsView {
             player.restart_as(scenario);
         }
         player.breakpoints.list = breakpoints;
+    }
+}
+
+impl PageSession {
+    /// If this message lets a task go on whose fields show other timers than its run has, first begins the task with
+    /// those. Returns false if they are invalid, so that the run must wait.
+    pub(super) fn use_typed_timers(&mut self, msg: &Msg) -> bool {
+        let Some(typed) = &self.typed_timers else { return true };
+        let Some(open) = self.course.lesson_of(self.run()) else { return true };
+        let has_fields = self
+            .course
+            .parts()
+            .is_some_and(|parts| parts.has(Part::TimerSettings) && !parts.has(Part::Laboratory));
+        let goes_on = moves_forward(msg) || *msg == Msg::Course(CourseMsg::Proceed);
+        let waits_to_play =
+            !self.player.is_playing() && open.attempt.action(self.run().present()) == Action::Play;
+        if !has_fields || !goes_on || !waits_to_play {
+            return true;
+        }
+        let in_use = settings_view(&self.run().scenario);
+        if *typed == in_use.typed {
+            // The student may have corrected an error.
+            self.settings = in_use;
+            return true;
+        }
+        let old_run = self.run().id();
+        self.handle(Msg::ApplySettings(typed.clone()));
+        self.propagate();
+        self.run().id() != old_run
     }
 }
 
@@ -152,10 +184,9 @@ fn form_with_errors(typed: TypedSettings, mistakes: Mistakes) -> SettingsView {
 #[cfg(test)]
 mod tests {
     use mini_raft_core::raft::Rule;
-    use mini_raft_course::parts::Part;
 
     use super::*;
-    use crate::msg::{Msg, PlaybackMsg};
+    use crate::msg::PlaybackMsg;
     use crate::session::tests::{play_until, session};
     use crate::text::settings::{ELECTION_TIMEOUT_MAX_POSITION, ELECTION_TIMEOUT_MIN_POSITION};
 
@@ -199,6 +230,35 @@ mod tests {
         play_until(&mut session, "it is solved", |session| session.progress().solved == [1]);
         session.update(Msg::OpenLink("#lesson=5".to_owned()));
         assert!(session.course.parts().is_some_and(|parts| !parts.has(Part::TimerSettings)));
+    }
+
+    fn type_timeout(session: &mut PageSession, shortest: &str, longest: &str) {
+        let mut typed = session.settings.typed.clone();
+        shortest.clone_into(&mut typed.values[ELECTION_TIMEOUT_MIN_POSITION]);
+        longest.clone_into(&mut typed.values[ELECTION_TIMEOUT_MAX_POSITION]);
+        session.update(Msg::TypeTimers(typed));
+    }
+
+    #[test]
+    fn a_task_plays_with_the_timeout_that_its_fields_show() {
+        for play in [Msg::from(CourseMsg::Proceed), PlaybackMsg::TogglePlay.into()] {
+            let mut session = session();
+            session.update(Msg::OpenLink("#lesson=4.6".to_owned()));
+            type_timeout(&mut session, "1500", "300");
+            session.update(play.clone());
+            assert!(!session.player.is_playing());
+            assert_ne!(session.settings.field_errors[ELECTION_TIMEOUT_MIN_POSITION], "");
+
+            type_timeout(&mut session, "1500", "3000");
+            session.update(play.clone());
+            let run = session.run().id();
+            // The fields report the settings of the new run. A pause must not begin it again.
+            type_timeout(&mut session, "1500", "3000");
+            session.update(play.clone());
+            session.update(play);
+            assert_eq!((session.player.is_playing(), session.run().id()), (true, run));
+            play_until(&mut session, "it is solved", |session| session.progress().solved == [1]);
+        }
     }
 
     #[test]

@@ -1,9 +1,9 @@
 //! The conditions of lessons in words: what they ask for, and how things stand instead.
 
-use mini_raft_core::raft::{Body, NodeId, RoleName};
+use mini_raft_core::raft::{NodeId, RoleName};
 use mini_raft_core::scenario::{Check, EntryIs, EventLike, LeaderIs, RunningAre};
 use mini_raft_core::sim::event::MessageKind;
-use mini_raft_core::sim::{Flight, Machine, NetworkPayload, Status, World};
+use mini_raft_core::sim::{Flight, Machine, Status, World};
 use serde_json::Value;
 
 use super::{enumerated, listed, names, property, role, sentences, server, span, target};
@@ -97,6 +97,7 @@ pub fn present(check: &Check, world: &World) -> Option<String> {
         Check::Entry(wanted) => present_copies(wanted, world),
         // Other messages are sent again and again.
         Check::Event(event) if is_snapshot_delivery(event) => Some(present_snapshot(world)),
+        Check::Event(event) if event.ev() == "snapshot" => stopped_snapshot(world),
         Check::Not(check) => present(check, world),
         Check::Any(list) => present(list.first()?, world),
         _ => None,
@@ -151,16 +152,30 @@ fn is_snapshot_delivery(event: &EventLike) -> bool {
 }
 
 fn present_snapshot(world: &World) -> String {
-    if world.flights().any(is_snapshot) {
+    if let Some(words) = stopped_snapshot(world) {
+        words
+    } else if snapshots(world).next().is_some() {
         tr!("A snapshot is on its way.")
     } else {
         tr!("No snapshot is on its way.")
     }
 }
 
-fn is_snapshot(flight: &Flight) -> bool {
-    let NetworkPayload::Peer(message) = &*flight.payload else { return false };
-    matches!(message.body, Body::InstallSnapshot(_))
+/// Says why no snapshot moves, although one was sent.
+fn stopped_snapshot(world: &World) -> Option<String> {
+    if snapshots(world).any(|flight| !flight.held() && !flight.waiting) {
+        return None;
+    }
+    if snapshots(world).any(Flight::held) {
+        return Some(tr!("A snapshot is held. To let it go on, select it and choose “Release”."));
+    }
+    snapshots(world).next().map(|_| tr!("A snapshot waits at a paused server."))
+}
+
+/// Returns the snapshots that can still arrive.
+fn snapshots(world: &World) -> impl Iterator<Item = &Flight> {
+    let is_snapshot = |flight: &Flight| flight.payload.kind() == MessageKind::InstallSnapshot;
+    world.flights().filter(move |flight| is_snapshot(flight) && flight.lost.is_none())
 }
 
 /// Names the entry that a condition asks for.

@@ -51,6 +51,14 @@ pub fn TimerSettings() -> impl IntoView {
     let view: Signal<SettingsView> =
         use_run().view(Refresh::Event, |session| session.settings.clone()).into();
     let typed = typed_settings(view);
+    // A new run resets the fields, even if it has the settings of the old one.
+    let run = use_run().view(Refresh::Event, |session| session.run().id());
+    effect(move || {
+        run.track();
+        typed.set(view.read_untracked().typed.clone());
+    });
+    let dispatcher = use_dispatcher();
+    effect(move || dispatcher.send(Msg::TypeTimers(typed.get())));
     let field = move |position: usize, name: &'static str| {
         let field_error = Signal::derive(move || translated_timeout_error(error_of_field(view, position)));
         view! { <Field name limits="ms" position typed field_error/> }

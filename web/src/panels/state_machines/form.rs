@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use mini_raft_course::experiments::CITIES;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::msg::ClusterMsg;
-use mini_raft_presenter::panels::experiment::view::{CITIES, next_city};
+use mini_raft_presenter::panels::experiment::view::next_city;
 use mini_raft_presenter::panels::state_machines::form::Operation;
 use mini_raft_presenter::panels::state_machines::view::MachinesView;
 use mini_raft_presenter::session::Feature;

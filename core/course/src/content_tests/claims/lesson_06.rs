@@ -27,6 +27,13 @@ fn the_screens_describe_the_run() {
 }
 
 #[test]
-fn the_task_is_lost_once_node_1_has_caught_up() {
+fn the_task_is_lost_once_another_server_has_won() {
     assert_loses(LESSON, r#"{ "at_ms": 310, "do": "timeout", "node": "node-0" }"#);
+}
+
+#[test]
+fn the_timer_of_node_1_runs_out_last() {
+    let (_, run) = first_task(LESSON);
+    let deadline = |id| node(run.world(), id).election_timer().expect("it follows").deadline;
+    assert_eq!((0..7).max_by_key(|id| deadline(*id)), Some(1));
 }

@@ -18,3 +18,11 @@ pub(super) fn claims() -> Claims {
 fn the_task_is_lost_once_the_first_leader_has_answered() {
     assert_loses(LESSON, "");
 }
+
+#[test]
+fn the_task_is_lost_if_the_first_leader_wins_again_and_answers() {
+    let way = r#"{ "at_ms": 1210, "do": "crash", "node": "node-0" },
+                 { "at_ms": 1210, "do": "restart", "node": "node-0" },
+                 { "at_ms": 1220, "do": "timeout", "node": "node-0" }"#;
+    assert_loses(LESSON, way);
+}

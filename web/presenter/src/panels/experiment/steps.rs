@@ -11,7 +11,7 @@ use mini_raft_course::experiments::{Experiment, Results, SERVERS, Write};
 use mini_raft_course::what_if::safety::guarantees_hold;
 use mini_raft_sim::servers::{groups, has_broken_link, has_lost_disk, reaches_majority, voting_node};
 
-use super::view::{CITIES, next_city};
+use super::view::next_city;
 use crate::analysis::links::has_total_loss;
 use crate::analysis::states::State;
 use crate::analysis::tally::majority_of;
@@ -87,11 +87,9 @@ fn last_words(session: &PageSession) -> Step {
     if !guarantees_hold(session.world()) {
         return watch(t!("Well done! Why does it work?"));
     }
-    match session.run().results().removed_write() {
-        Some(Op::Set { value, .. }) if CITIES.contains(&&**value) => {
-            watch(&tr!("{city} never had a majority, and nothing committed is lost.", city = &**value))
-        }
-        _ => watch(t!("Nothing committed is lost. Why does it work?")),
+    match session.run().results().city_without_majority() {
+        Some(city) => watch(&tr!("{city} never had a majority, and nothing committed is lost.")),
+        None => watch(t!("Nothing committed is lost. Why does it work?")),
     }
 }
 

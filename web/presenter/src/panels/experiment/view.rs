@@ -1,15 +1,12 @@
 //! The card: which experiments are done, what the last one has shown, and the next step.
 
 use mini_raft_core::sim::{Client, World};
-use mini_raft_course::experiments::{Experiment, SERVERS, acts_for_visitor};
+use mini_raft_course::experiments::{CITIES, Experiment, SERVERS, acts_for_visitor};
 
 use super::steps::{Step, next_step, success};
 use crate::msg::{ClusterMsg, Msg, PlaybackMsg};
 use crate::session::{Feature, PageSession};
 use crate::tr;
-
-/// The values that the card and the form offer, one after the other. The scripted client writes none of them.
-pub const CITIES: [&str; 4] = ["Oslo", "Paris", "Rome", "Seoul"];
 
 /// The card with the next experiment.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -2,9 +2,11 @@
 
 use std::ops::Range;
 
+use mini_raft_core::kv::Outcome;
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Check;
 use mini_raft_core::sim::World;
+use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::checklist::{Requirement, Status};
 use mini_raft_course::attempt::{Attempt, Page};
 use mini_raft_sim::servers::reaches_majority;
@@ -90,7 +92,9 @@ pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bo
             // Only the first open row says what is missing. Looking ahead is too slow for every frame, so that is done
             // only while the run is paused.
             let is_waiting_enough = || !is_playing && attempt.is_waiting_enough(run, start..end);
-            (TaskState::Open, mistake(row, run).or_else(|| missing(row, run, is_waiting_enough)))
+            let turn = parts[..start].iter().filter_map(|(part, _)| part.true_since(run)).max();
+            let note = mistake(row, run).or_else(|| missing(row, run, is_waiting_enough));
+            (TaskState::Open, note.or_else(|| vain_request(row, turn, run)))
         } else {
             (TaskState::Open, mistake(row, run))
         };
@@ -146,6 +150,28 @@ fn mistake(row: &[(Requirement<'_>, Status)], run: &Run) -> Option<String> {
     }
     let is_early = row.iter().any(|(part, status)| *status == Status::WasTrue && is_user_action(part.check));
     is_early.then(|| tr!("That came too early. Do it again, in this order."))
+}
+
+/// Says why the request of this row has not done it, although it has ended. `turn` is when the rows before it were done.
+fn vain_request(row: &[(Requirement<'_>, Status)], turn: Option<Micros>, run: &Run) -> Option<String> {
+    let wanted = Request::of_row(row)?;
+    let finished = wanted.finished(run)?;
+    let took = finished.ended_at - finished.started_at;
+    let is_early = turn.is_some_and(|turn| finished.started_at < turn);
+    let time = text::span(took);
+    match (&finished.result, finished.served_by) {
+        (Err(_), _) => Some(tr!("The client has given up. Send the request again.")),
+        (Ok(Outcome::Value(Some(value))), Some((node, _))) => {
+            Some(tr!("{node} answered “{value}”.", value = &**value))
+        }
+        _ if took < wanted.time_limit? => {
+            Some(tr!("That came too soon after another request. Send it again."))
+        }
+        _ if is_early => {
+            Some(tr!("You sent it before the goal above was reached, and it took {time}. Send it again."))
+        }
+        _ => Some(tr!("That took {time}.")),
+    }
 }
 
 /// Whether a check is about an event that the student causes. Messages come and go all the time, without the student.

@@ -1,10 +1,12 @@
-//! Compares the requests that a student has sent with the one that a task asks for, to find typing mistakes.
+//! Compares the requests that a student has sent with the one that a task asks for, to find out why one does not count.
 
 use mini_raft_core::kv::Op;
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Check;
-use mini_raft_core::sim::Command;
+use mini_raft_core::sim::{Client, Command};
+use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::checklist::{Requirement, Status};
+use mini_raft_sim::cluster::Finished;
 use serde_json::Value;
 
 /// The request that a condition names, by the spellings that it accepts.
@@ -13,6 +15,8 @@ pub(super) struct Request<'c> {
     /// Empty for a read, or if any value will do.
     pub(super) values: Vec<&'c str>,
     operations: Vec<&'c str>,
+    /// How long the answer may take, if the condition says so.
+    pub(super) time_limit: Option<Micros>,
 }
 
 impl<'c> Request<'c> {
@@ -31,10 +35,18 @@ impl<'c> Request<'c> {
                 (spellings(fields.get("key")), spellings(fields.get("value")), spellings(fields.get("op")))
             }
             Check::Not(check) if matches!(**check, Check::Entry(_)) => return Request::of(check),
-            Check::Any(list) => return list.iter().find_map(Request::of),
+            Check::Any(list) | Check::Then(list) => return list.iter().find_map(Request::of),
+            Check::While { guard, check } => {
+                return Some(Request { time_limit: time_limit(guard), ..Request::of(check)? });
+            }
             _ => return None,
         };
-        (!keys.is_empty() || !values.is_empty()).then_some(Request { keys, values, operations })
+        (!keys.is_empty() || !values.is_empty()).then_some(Request {
+            keys,
+            values,
+            operations,
+            time_limit: None,
+        })
     }
 
     /// Whether a client has exactly this request under way or in its queue.
@@ -59,6 +71,13 @@ impl<'c> Request<'c> {
         })
     }
 
+    /// How this request has ended, if it is the last one of a client.
+    pub(super) fn finished<'r>(&self, run: &'r Run) -> Option<&'r Finished> {
+        let all = run.world().clients().filter_map(Client::last);
+        let same = all.filter(|last| self.is_like(&last.op) && self.difference(&last.op).is_none());
+        same.max_by_key(|last| last.ended_at)
+    }
+
     fn is_like(&self, op: &Op) -> bool {
         let is_read = matches!(op, Op::Get { .. });
         let is_same_kind = self.operations.is_empty() || self.operations.contains(&"get") == is_read;
@@ -77,6 +96,14 @@ impl<'c> Request<'c> {
     fn words<'a>(&'a self, op: &'a Op) -> [(&'a str, &'a [&'a str]); 2] {
         [(op.key(), &self.keys), (op.value().map_or("", |value| value), &self.values)]
     }
+}
+
+/// Returns the time of a guard that says: "This time must not pass after an event."
+fn time_limit(guard: &Check) -> Option<Micros> {
+    let Check::Not(banned) = guard else { return None };
+    let Check::Then(sequence) = &**banned else { return None };
+    let [Check::Event(_), Check::Passed(limit)] = sequence[..] else { return None };
+    Some(limit)
 }
 
 /// Returns the strings that a field of an event's pattern accepts: a single one, or any of a list.

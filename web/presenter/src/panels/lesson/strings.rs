@@ -15,6 +15,13 @@ pub(super) fn obstacle(obstacle: Obstacle) -> String {
         Obstacle::ElectionIsLost(term) => tr!("Too few votes of term {term} are left."),
         Obstacle::SnapshotIsPast(node) => tr!("No snapshot is on its way, and {node} does not need another."),
         Obstacle::EntryIsGone => tr!("No log has that entry any more."),
+        Obstacle::EntryIsOverruled => {
+            tr!("A newer leader has committed without it, so no other log will take it.")
+        }
+        Obstacle::MajorityHasLeft(term) => tr!("Too many servers have left term {term}."),
+        Obstacle::LeaseIsOver(node) => tr!("The lease of {node} is over, and no majority will renew it."),
+        Obstacle::ValueIsGone(node) => tr!("{node} has another value, and cannot commit any more."),
+        Obstacle::DisksAreLost => tr!("Too many servers have lost their disks."),
     }
 }
 

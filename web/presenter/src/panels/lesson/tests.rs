@@ -174,6 +174,54 @@ fn a_snapshot_can_come_late_only_while_a_copy_exists_or_will_be_sent() {
 }
 
 #[test]
+fn a_held_snapshot_is_not_said_to_be_on_its_way() {
+    let act = |act: &str| json!({"at_ms": 592, "do": act, "kind": "install-snapshot", "to": "node-4"});
+    let held = "A snapshot is held. To let it go on, select it and choose “Release”.";
+    let second_copy = [act("duplicate"), act("hold"), set(592, "city", "Lima")];
+    assert!(parts_after(lesson(14), &second_copy, 1000)[2].ends_with(held));
+    assert!(parts_after(lesson(14), &[act("hold")], 593)[0].ends_with(held));
+    let delay =
+        json!({"at_ms": 592, "do": "delay", "kind": "install-snapshot", "to": "node-4", "by_ms": 900});
+    let delayed = [act("duplicate"), delay, set(592, "city", "Lima")];
+    assert!(parts_after(lesson(14), &delayed, 1000)[2].ends_with("A snapshot is on its way."));
+}
+
+#[test]
+fn a_cut_is_ticked_while_time_stands_still() {
+    let link = |act: &str, from: u32, to: u32, both: bool| json!({"at_ms": 975, "do": act, "from": NodeId(from), "to": NodeId(to), "both": both});
+    let is_ticked = |steps: Vec<Value>| parts_after(lesson(10), &steps, 975)[1].starts_with("done");
+    assert!(is_ticked((1..5).map(|id| link("cut", id, 0, false)).collect()));
+    assert!(is_ticked(
+        (1..5).flat_map(|id| [link("cut", 0, id, true), link("heal", 0, id, false)]).collect()
+    ));
+    assert!(!is_ticked((1..5).map(|id| link("cut", 0, id, false)).collect()));
+    assert!(!is_ticked(vec![link("cut", 1, 0, true), link("heal", 1, 0, true)]));
+}
+
+#[test]
+fn a_request_that_does_not_count_gets_its_reason() {
+    let transfer = json!({"at_ms": 740, "do": "transfer", "to": "node-0"});
+    let at_once = parts_after(lesson(16), &[transfer.clone(), set(740, "city", "Rome")], 2000).remove(1);
+    assert!(at_once.contains("You sent it before the goal above was reached, and it took"), "{at_once}");
+    let again = [transfer.clone(), set(740, "city", "Rome"), set(2000, "city", "Rome")];
+    assert!(parts_after(lesson(16), &again, 2100)[1].starts_with("done"));
+    let without_east = [transfer.clone(), crash(1000, 1), set(1100, "city", "Rome")];
+    assert!(parts_after(lesson(16), &without_east, 1500)[1].ends_with("That took 84.0 ms."));
+    let mistyped = [transfer, set(1100, "city", "ROME")];
+    assert!(parts_after(lesson(16), &mistyped, 1500)[1].ends_with("capitals count."));
+
+    let isolate =
+        json!({"at_ms": 1600, "do": "partition", "groups": [["node-1", "node-2", "node-3", "node-4"]]});
+    let read = json!({"at_ms": 4500, "do": "get", "client": "you", "key": "city"});
+    let of_new_leader = parts_after(lesson(11), &[isolate, set(4000, "city", "Rome"), read], 5000).remove(2);
+    assert!(of_new_leader.ends_with("answered “Rome”."), "{of_new_leader}");
+
+    let restart = json!({"at_ms": 30_000, "do": "restart", "node": "node-2"});
+    let too_late = [crash(300, 2), crash(300, 3), crash(300, 4), set(310, "city", "Rome"), restart];
+    assert!(parts_after(lesson(2), &too_late, 30_001)[1].ends_with("Send the request again."));
+}
+
+#[test]
 fn a_task_without_names_takes_its_words_from_its_condition() {
     let file = include_str!("../../../../../tests/data/released/09daaf4/teachers-lesson.json");
     let parts = parts_after(Lesson::from_json(file).expect("a lesson"), &[crash(1000, 3)], 1010);

@@ -3,7 +3,7 @@
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::{Question, Task};
 use mini_raft_course::answer::AnswerPart;
-use mini_raft_course::attempt::{Action, Attempt, Page};
+use mini_raft_course::attempt::{Action, Attempt, Page, ShownMoves};
 use mini_raft_course::parts::Part;
 use mini_raft_course::progress::LessonProgress;
 use mini_raft_course::syllabus::{LAST_ESSENTIAL, Syllabus};
@@ -14,7 +14,7 @@ use super::strings;
 use crate::graphics::text_width::text_width;
 use crate::msg::{CourseMsg, Unit};
 use crate::panels::decision::view::CaseView;
-use crate::session::{OpenLesson, PageSession, choices};
+use crate::session::{ActiveRun, OpenLesson, PageSession, choices};
 use crate::text::by_hand::LET_IT_RUN;
 use crate::text::lesson::log;
 use crate::text::{self, decision};
@@ -241,7 +241,7 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
         Unit::Practice(_) | Unit::Decision(_) => (Vec::new(), 0),
         _ => (pages(attempt), attempt.position()),
     };
-    let offers_help = matches!(action, Action::Play | Action::StartOver) && !attempt.state.was_shown;
+    let offers_help = matches!(action, Action::Play | Action::StartOver) && !shows_solution(open, session);
     let task = match page {
         Page::Task(task) if offers_help => Some(&attempt.lesson.tasks[task]),
         _ => None,
@@ -282,6 +282,14 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
         shows_everything: (!attempt.introduced().has(Part::Laboratory))
             .then_some(attempt.state.shows_everything),
     })
+}
+
+/// Whether *Show me* plays, or the run is all that it has played.
+fn shows_solution(open: &OpenLesson, session: &PageSession) -> bool {
+    let attempt = &open.attempt;
+    let run = session.run();
+    attempt.state.was_shown
+        && (open.has_demo() || attempt.shown_moves(run.timeline().journal()) == Some(ShownMoves::All))
 }
 
 fn page_kind(page: Page) -> &'static str {
@@ -351,7 +359,9 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
         // A question without cards stands alone. In a lesson, the student predicts what the run will show.
         Action::Answer if attempt.lesson.cards.is_empty() => (t!("That is my answer"), ButtonKind::Answer),
         Action::Answer => (t!("That is my prediction"), ButtonKind::Answer),
-        Action::StartOver if attempt.state.was_shown => (t!("Try it yourself"), ButtonKind::Other),
+        Action::StartOver if attempt.is_shown(session.run().present().journal()) => {
+            (t!("Try it yourself"), ButtonKind::Other)
+        }
         Action::StartOver => (t!("Try again"), ButtonKind::Other),
         // If a card has an action, its label names that action, and does not fit turning the page.
         Action::Next if attempt.position() + 1 < attempt.pages.len() => match card_label {
@@ -421,14 +431,12 @@ fn pages(attempt: &Attempt) -> Vec<StepView> {
 fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> JudgementView {
     let attempt = &open.attempt;
     let progress = open.progress();
-    if open.is_changed(session.run()) {
-        let words = tr!("You have changed the run. The main button returns to the lesson's run.");
-        return JudgementView::remark(words);
+    let run = session.run();
+    if let Some(words) = remark(open, run) {
+        return JudgementView::remark(words.to_owned());
     }
-    if !open.has_demo() && attempt.is_partly_done(session.run().present()) {
-        return JudgementView::remark(tr!("Partly done. The main button does the rest."));
-    }
-    let (state, words) = match (attempt.page(), attempt.standing(session.run().present())) {
+    let shown = attempt.shown_moves(run.timeline().journal());
+    let (state, words) = match (attempt.page(), attempt.standing(run.present())) {
         (Page::Question, _) => {
             let words = open.said().as_deref().map(strings::said).unwrap_or_default();
             return JudgementView::new(None, words);
@@ -445,11 +453,19 @@ fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> Judgem
         (Page::Task(_), Some(Standing::Failed(_))) => {
             (TaskState::Failed, t!("It cannot be done from here any more."))
         }
-        (Page::Task(_), Some(Standing::Met(_))) if attempt.state.was_shown => {
+        (Page::Task(_), Some(Standing::Met(_))) if attempt.is_shown(run.present().journal()) => {
             (TaskState::Done, t!("That is one way to do it."))
         }
-        (Page::Task(_), _) if attempt.state.was_shown => (TaskState::Open, t!("Watch one way to do it.")),
         (Page::Task(_), Some(Standing::Met(_))) => (TaskState::Done, t!("Solved.")),
+        (Page::Task(_), _) if shows_solution(open, session) => {
+            (TaskState::Open, t!("Watch one way to do it."))
+        }
+        (Page::Task(_), _) if shown == Some(ShownMoves::None) => {
+            (TaskState::Open, t!("“Show me” has stopped. Now it is your turn."))
+        }
+        (Page::Task(_), _) if shown.is_some() => {
+            (TaskState::Open, t!("“Show me” has stopped. Start over to do it yourself."))
+        }
         (Page::Task(task), _) if progress.solved.contains(&task) => {
             (TaskState::Done, t!("You have solved this before."))
         }
@@ -465,6 +481,24 @@ fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> Judgem
         _ => return JudgementView::default(),
     };
     JudgementView::new(Some(state), words.to_owned())
+}
+
+/// Says what the student's actions have done to the run of a card, if the main button has to deal with that.
+fn remark(open: &OpenLesson, run: &ActiveRun) -> Option<&'static str> {
+    let attempt = &open.attempt;
+    let is_changed = open.is_changed(run);
+    let is_partly_done = !open.has_demo() && attempt.is_partly_done(run.present());
+    if !is_changed && !is_partly_done {
+        return None;
+    }
+    let has_made_step = !is_changed && attempt.has_made_step(run.present());
+    Some(if !has_made_step && attempt.only_tries_new_actions(run.timeline().journal()) {
+        t!("Try what you like. The main button returns to the lesson's run.")
+    } else if is_changed {
+        t!("You have changed the run. The main button returns to the lesson's run.")
+    } else {
+        t!("Partly done. The main button does the rest.")
+    })
 }
 
 fn question(open: &OpenLesson, session: &PageSession) -> QuestionView {

@@ -289,6 +289,18 @@ impl Course {
         }
     }
 
+    /// Notes that the student has made the moves that the run has gained since it had this journal.
+    pub(super) fn note_own_moves(&mut self, before: &[(Micros, Command)], player: &mut Player) {
+        let Some(open) = self.open.as_mut().filter(|open| open.owns(&player.run)) else { return };
+        for step in player.run.timeline().journal() {
+            if !before.contains(step) {
+                open.attempt.note_own_move(step);
+            }
+        }
+        // A move may have reached the goal at once, while it still counted as shown.
+        self.on_move(player);
+    }
+
     /// Stops a demonstration, because the student has taken over.
     pub(super) fn stop_demo(&mut self) {
         if let Some(open) = &mut self.open {

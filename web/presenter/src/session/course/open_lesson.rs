@@ -516,6 +516,7 @@ impl OpenLesson {
             let start = self.attempt.begin_run();
             if let Some(lesson) = &saved.lesson {
                 self.attempt.state.was_shown = lesson.state.was_shown;
+                self.attempt.state.own_moves.clone_from(&lesson.state.own_moves);
                 self.attempt.state.hints = lesson.state.hints;
             }
             if self.replay(place.clone(), saved, start, player).is_some() {

@@ -254,7 +254,9 @@ fn finish_card(session: &mut PageSession, steps: &[Command], habit: Habit) -> (P
 
 fn assert_waits(session: &PageSession, has_clicked: bool) {
     let words = card(session).state.words;
-    let is_told = if has_clicked { words.starts_with("Partly done.") } else { words.is_empty() };
+    let is_within_step = !attempt(session).has_made_step(session.run().present());
+    let is_begun = words.starts_with("Partly done.") || (is_within_step && says_to_try(session));
+    let is_told = if has_clicked { is_begun } else { words.is_empty() };
     assert!(is_told && !session.player.is_playing(), "{}: {words}", session.course.link());
 }
 
@@ -309,10 +311,44 @@ fn an_action_that_no_card_asks_for_stays_and_the_card_says_so() {
         for other in others {
             turn_to(&mut session, page);
             click(&mut session, other.clone());
-            assert!(says_changed(&session) && !session.player.is_playing(), "{page:?}: {other:?}");
+            let introduced = attempt(&session).introduced_by(attempt(&session).page());
+            let is_invited = match other {
+                ClusterMsg::Isolate(_) => introduced.has(Part::Cuts),
+                _ => introduced.has(Part::Power) || introduced.has(Part::Wipe),
+            };
+            let is_told = if is_invited { says_to_try(&session) } else { says_changed(&session) };
+            assert!(is_told && !session.player.is_playing(), "{page:?}: {other:?}");
             assert!(card(&session).state.is_remark);
         }
     }
+}
+
+fn says_to_try(session: &PageSession) -> bool {
+    card(session).state.words.starts_with("Try what you like.")
+}
+
+#[test]
+fn a_card_lets_the_student_try_the_actions_that_it_introduces() {
+    use ClusterMsg::{Crash, CutBoth, HealAll, HealBoth, Hold, Isolate, WipeDisk};
+    let snapshot = at_link("#lesson=14.3").world().flights().last().expect("it is on its way").id;
+    for (link, clicks) in [
+        ("#lesson=3.1", vec![CutBoth(1, 2), HealBoth(1, 2), CutBoth(0, 1), Isolate(3), HealAll]),
+        ("#lesson=3.1", vec![CutBoth(0, 4), CutBoth(2, 3)]),
+        ("#lesson=9.1", vec![Crash(2), WipeDisk(2)]),
+        ("#lesson=14.3", vec![Hold(snapshot)]),
+    ] {
+        let expected = finish_card(&mut at_link(link), &[], Habit::Menus);
+        let mut session = at_link(link);
+        for msg in clicks {
+            click(&mut session, msg.clone());
+            assert!(says_to_try(&session), "{link}, {msg:?}: {}", card(&session).state.words);
+        }
+        session.update(CourseMsg::Proceed);
+        assert_eq!(watch(&mut session), expected, "{link}");
+    }
+    let mut session = at_link("#lesson=3.1");
+    click(&mut session, Crash(1));
+    assert!(says_changed(&session));
 }
 
 #[test]

@@ -272,6 +272,24 @@ fn the_button_alone_shows_each_result_in_turn() {
     }
 }
 
+/// The card offers four cities in turn, so the small side may get one that was committed before.
+#[test]
+fn the_last_words_name_no_city_that_was_committed() {
+    let mut session = after(0.0);
+    while press(&mut session) != "Send Oslo" {}
+    for city in ["Paris", "Rome"] {
+        watch(&mut session, 3.0);
+        act(&mut session, set("city", city));
+    }
+    let mut sent = Vec::new();
+    while sent.last().is_none_or(|name| name != "Heal the links") {
+        sent.push(press(&mut session));
+    }
+    assert!(sent.contains(&"Send Oslo".to_owned()), "{sent:?}");
+    play_until(&mut session, "the end", |session| card(session).next.is_none());
+    assert_eq!(card(&session).step.sentence, "Nothing committed is lost. Why does it work?");
+}
+
 #[test]
 fn one_undo_takes_back_one_press() {
     let statuses = |session: &PageSession| -> Vec<Status> {

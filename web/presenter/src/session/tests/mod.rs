@@ -43,6 +43,7 @@ mod reader;
 mod recordings;
 mod released;
 mod selected_message;
+mod show_me;
 mod stage_words;
 mod strip;
 mod tasks;

@@ -93,6 +93,7 @@ impl Draw<'_> {
             1 * ShowRegions(_) => ShowRegions(self.pick(&[None, Regions::named(&["stage"]), Regions::named(&["logs"])])),
             1 * ShowExperiments(_) => ShowExperiments(self.rng.chance(0.5)),
             4 * ApplySettings(_) => ApplySettings(self.settings()),
+            1 * TypeTimers(_) => TypeTimers(self.settings()),
             1 * Warn(_) => Warn(text::share::BOOKMARK_LOST),
             1 * DismissNotice => DismissNotice,
             1 * LeaveLanguage => LeaveLanguage,
