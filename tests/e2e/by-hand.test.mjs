@@ -168,8 +168,8 @@ pageTest("A split vote goes message by message, and prints as slides", PROJECTOR
   await teacher.deliver("S1 → S2");
   await teacher.choose("S3", "Time out");
   await teacher.deliver("S3 → S2");
-  await says(page, "S2 refuses S3: it has already voted for S1 in term 2.");
-  await page.locator(".checked [aria-current]").getByText("it voted for S1").waitFor();
+  await says(page, "S2 has already voted for S1 in term 2, so it refuses S3.");
+  await page.locator(".checked [aria-current]").getByText("It has voted for S1 in term 2.").waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
   assert.equal(await page.locator('[data-message][data-kind][data-from][data-to][data-motion="held"]').count(), 8);
   await teacher.press(page.getByRole("button", { name: "S1 → S4: all that waits" }), "Lose", "Deliver all");

@@ -24,7 +24,7 @@ for (const [screen, viewport, view] of [
     await page.locator('[data-message][data-to="node-1"][aria-label*="3 entries"]').last().dispatchEvent("click");
     await page.getByRole("heading", { name: "If it arrives now, node-1 checks" }).waitFor();
     await frame(page);
-    assert.ok(await isInSight(page.getByText("both have entry 80 of t3")));
+    assert.ok(await isInSight(page.getByText("Both have entry 80 of term 3.")));
     assert.equal(await page.locator('dt:has-text("prev_log_index") + dd').textContent(), "80");
 
     const rows = page.locator(".log-row");

@@ -69,6 +69,8 @@ pub struct Delivery {
     pub after: Node<Switchable>,
     /// The rules that the receiver applies, with their values.
     pub facts: Vec<Fact>,
+    /// The number of servers in the run, including those that do not vote.
+    pub servers: usize,
 }
 
 /// What a server knows.
@@ -114,7 +116,13 @@ impl Delivery {
         let mut after = before.clone();
         let mut out = Output::default();
         after.step(machine.to_local(at), Input::Message(message.clone()), &mut out);
-        Some(Delivery { message: message.clone(), before, after, facts: out.facts })
+        Some(Delivery {
+            message: message.clone(),
+            before,
+            after,
+            facts: out.facts,
+            servers: world.machines().len(),
+        })
     }
 }
 
@@ -234,7 +242,7 @@ impl Case {
 
 /// Reads the receiver's decision from the facts of a delivery. `None` if Figure 2 alone does not explain it.
 fn decision_in(delivery: &Delivery, log_before: &[EntryId]) -> Option<Decision> {
-    let Delivery { message, before, after, facts } = delivery;
+    let Delivery { message, before, after, facts, .. } = delivery;
     for fact in facts {
         match fact {
             Fact::VoteGranted { .. } => return Some(Decision::GrantVote),

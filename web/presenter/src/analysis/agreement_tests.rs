@@ -33,7 +33,7 @@ use crate::panels::caption::view::caption_view;
 use crate::panels::checks::view::checks_view;
 use crate::panels::dashboard::view::overview;
 use crate::panels::handout::view::handout;
-use crate::panels::inspector::view::inspector_view_for;
+use crate::panels::inspector::view::{Forecast, inspector_view_for};
 use crate::panels::logs::cell::cell_views;
 use crate::panels::logs::role::role_word;
 use crate::panels::logs::view::{LogView, log_view, logs_of};
@@ -318,13 +318,9 @@ impl<'a> Screen<'a> {
         let analysis = self.session.analysis();
         let Some(checked) = analysis.receiver_checks(id) else { return };
         let lines = by_hand_view(self.session).checked.expect("a delivery").lines;
-        let mut view = inspector_view_for(analysis, self.session.past(), Selection::Message(id), Parts::ALL);
-        let fields = view.sections.pop().expect("the lines").fields;
-        let same = fields
-            .iter()
-            .zip(&lines)
-            .filter(|(field, it)| field.name == it.rule && field.value.ends_with(&it.values));
-        self.agree("lines in the inspector", same.count() == lines.len(), &fields);
+        let view = inspector_view_for(analysis, self.session.past(), Selection::Message(id), Parts::ALL);
+        let is_same = matches!(&view.forecast, Some(Forecast::Checks(shown)) if shown.lines == lines);
+        self.agree("lines in the inspector", is_same, &view.forecast);
         let Endpoint::Node(receiver) = checked.receiver else { return };
         let node = analysis.node(receiver).expect("it runs");
         for ((check, _), line) in
@@ -339,7 +335,10 @@ impl<'a> Screen<'a> {
                 }
                 _ => continue,
             };
-            self.agree(kind, line.values.ends_with(&text::tally::share(&counts)), &(line, counts));
+            let is_shown = |count: &Count| {
+                line.values.contains(&format!(" {} of {} ", count.yes(), count.answers.len()))
+            };
+            self.agree(kind, counts.iter().all(is_shown), &(line, counts));
         }
     }
 

@@ -13,8 +13,6 @@ use crate::msg::Selection;
 pub enum Relation {
     Cause,
     Effect,
-    /// It sent the message.
-    Sent,
     /// It cut the link.
     Cut,
     /// It did this to the entry.
@@ -30,7 +28,6 @@ impl Relation {
         match self {
             Relation::Cause => "Because",
             Relation::Effect => "Led to",
-            Relation::Sent => "Sent",
             Relation::Cut => "Cut by",
             Relation::Proposed => "Proposed",
             Relation::Appended => "Put into a log",
@@ -55,10 +52,7 @@ pub fn related<'a>(world: &World, past: Past<'a>, selection: Selection) -> Vec<R
         Selection::Nothing | Selection::Node(_) => Vec::new(),
         Selection::Message(id) => {
             let Some(sent) = sending(world, past, id) else { return Vec::new() };
-            match cause_of(past, sent) {
-                Some(cause) => vec![(Relation::Cause, cause), (Relation::Sent, sent)],
-                None => vec![(Relation::Sent, sent)],
-            }
+            vec![(Relation::Cause, cause_of(past, sent).unwrap_or(sent))]
         }
         Selection::Link { from, to } => {
             if world.network().is_cut(NodeId(from), NodeId(to))

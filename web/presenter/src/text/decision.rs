@@ -44,10 +44,8 @@ pub fn message(case: &Case) -> String {
             )
         }
         Content::Entries { previous, entries: new, are_noops } => {
-            let what = match new.last() {
-                Some(last) => entries(previous.index.next(), last.index),
-                None => tr!("no entries"),
-            };
+            let Some(last) = new.last() else { return heartbeat(case, *previous) };
+            let what = entries(previous.index.next(), last.index);
             let entries = match new.len() {
                 1 if *are_noops => tr!("{entry} (a no-op: “{label}”)", entry = what, label = NOOP_WORDS),
                 2.. if *are_noops => tr!("{entries} (no-ops)", entries = what),
@@ -63,10 +61,23 @@ pub fn message(case: &Case) -> String {
                 ),
             }
         }
+        Content::Stored { match_index: Index::ZERO } => {
+            tr!("{from} answers, but confirms no entry. Each bar is a match_index.")
+        }
         Content::Stored { match_index } => {
-            tr!("{from} answers that it has your log up to index {match_index}. Each bar is a match_index.")
+            tr!(
+                "{from} answers that its log matches yours up to entry {match_index}. Each bar is a match_index."
+            )
         }
     }
+}
+
+fn heartbeat(Case { from, term, .. }: &Case, previous: EntryId) -> String {
+    let sent = tr!("{from}, the leader of term {term}, sends a heartbeat.");
+    if previous.index == Index::ZERO {
+        return sent;
+    }
+    sentences([sent, tr!("It names {previous} as the previous entry.", previous = log_end(previous))])
 }
 
 /// Puts a decision into words. Two decisions never have the same.
@@ -128,8 +139,8 @@ fn of_line(case: &Case, check: &Check, sign: Sign) -> Option<(&'static str, Stri
         (Check::Append(AppendCheck::Keeps(LogChange { conflict: Some((ours, theirs)), .. })), _) => (
             "AppendEntries 3",
             tr!(
-                "Remove an entry that conflicts with a new one, and all after it. The first conflict is at index {index}: \
-                 your term is {yours}, and the leader's is {theirs}.",
+                "Remove an entry that conflicts with a new one, and all after it. The first conflict is at index {index}. \
+                 Your entry there is from term {yours}, and the leader's from term {theirs}.",
                 index = ours.index,
                 yours = ours.term,
                 theirs = theirs.term
@@ -166,6 +177,7 @@ fn previous_is_missing(case: &Case, ours: Option<EntryId>, theirs: EntryId) -> S
     let last = case.server.last().index;
     let yours = match ours {
         Some(EntryId { index, term }) => tr!("That is {previous}, but your entry {index} has term {term}."),
+        None if last == Index::ZERO => tr!("That is {previous}, but your log is empty."),
         None => tr!("That is {previous}, but your log ends at index {last}."),
     };
     sentences([tr!("Accept entries only if you have the one before them."), yours])
@@ -209,8 +221,8 @@ fn commit(case: &Case, copies: Option<&KnownCopies>) -> String {
         sentences([rule, why, stays])
     } else if term == current_term {
         let why = trn!(
-            "You know only of your own copy of entry {index}, and it has your term: you commit {entries}.",
-            "You know of {count} copies of entry {index}, and it has your term: you commit {entries}.",
+            "You know only of your own copy of entry {index}, and it has your term, so you commit {entries}.",
+            "You know of {count} copies of entry {index}, and it has your term, so you commit {entries}.",
             count,
             entries = entries(before.next(), index)
         );
@@ -241,7 +253,7 @@ pub fn consequence(case: &Case, consequence: &Consequence) -> String {
         }
         Some(Harm::Lost { winner, entry }) if has_crash => {
             tr!(
-                "{crashed} crashed, {winner} leads, and the committed entry {index} is lost",
+                "{winner} wins after a crash of {crashed}, and the committed entry {index} is lost",
                 index = entry.index
             )
         }
@@ -261,7 +273,7 @@ pub fn consequence(case: &Case, consequence: &Consequence) -> String {
             tr!("{candidate} loses an election that it should win", candidate = case.from)
         }
     };
-    tr!("**If all servers decide like you,** this can follow: {harm}.")
+    tr!("**If all servers decide like you,** it can happen that {harm}.")
 }
 
 fn content(entry: &Entry) -> String {
@@ -297,7 +309,7 @@ mod tests {
                 Decision::RefuseEntries if case.term < case.server.term => "AppendEntries 1.".to_owned(),
                 Decision::RefuseEntries => "AppendEntries 2.".to_owned(),
                 Decision::AcceptEntries { removed } => match removed.first() {
-                    Some(first) => format!("conflict is at index {first}:"),
+                    Some(first) => format!("conflict is at index {first}."),
                     None => "there is none".to_owned(),
                 },
                 Decision::CommitIndex(index) if *index == case.server.commit_index => {

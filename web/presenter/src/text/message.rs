@@ -1,11 +1,14 @@
 //! Descriptions of messages in the terms of the Raft paper: names and summaries.
 
-use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
-use mini_raft_core::sim::NetworkPayload;
+use std::fmt::Display;
+
+use mini_raft_core::kv::Outcome;
+use mini_raft_core::raft::{AppendEntries, AppendOutcome, Body, EntryId, Index, Message};
 use mini_raft_core::sim::event::ClientAnswer;
+use mini_raft_core::sim::{Endpoint, NetworkPayload};
 
 use super::labels::full_stop;
-use super::{entries, labels, log_end, op, outcome, vote};
+use super::{capital, entries, labels, log_end, op, outcome, sentences, vote};
 use crate::analysis::waiting::AppendAnswer;
 use crate::msg::is_you;
 use crate::{tr, trn};
@@ -31,8 +34,9 @@ pub fn message_name(payload: &NetworkPayload) -> String {
     }
 }
 
-/// Describes the content of a message in a sentence. `meaning` tells why an AppendEntries was refused, if that is known.
-pub(crate) fn message(payload: &NetworkPayload, meaning: Option<AppendAnswer>) -> String {
+/// Describes the content of a message in a sentence or two. `meaning` tells why an AppendEntries was refused, if that is
+/// known.
+pub(crate) fn message(from: &Endpoint, payload: &NetworkPayload, meaning: Option<AppendAnswer>) -> String {
     match payload {
         NetworkPayload::Peer(message) => peer(message, meaning),
         NetworkPayload::Request { client, op: asked, .. } if is_you(client) => {
@@ -41,26 +45,32 @@ pub(crate) fn message(payload: &NetworkPayload, meaning: Option<AppendAnswer>) -
         NetworkPayload::Request { client, op: asked, .. } => {
             full_stop(&tr!("{client} asks to {operation}", operation = op(asked)))
         }
-        NetworkPayload::Reply { client, answer, .. } => {
-            let client = labels::client(&client.0);
-            match answer {
-                ClientAnswer::Done { outcome: returned, index } => {
-                    tr!(
-                        "Tells {client} that it is done at index {index}: {outcome}.",
-                        outcome = outcome(returned)
-                    )
-                }
-                ClientAnswer::NotLeader { leader: Some(leader) } => {
-                    tr!("Tells {client} to ask {leader}, the leader.")
-                }
-                ClientAnswer::NotLeader { leader: None } => {
-                    tr!("Tells {client} that no leader is known.")
-                }
-                ClientAnswer::Unknown => tr!(
-                    "Tells {client} that leadership was lost before the entry was committed: it may or may not be applied."
-                ),
-            }
+        NetworkPayload::Reply { client, answer, .. } => reply(from, labels::client(&client.0), answer),
+    }
+}
+
+/// Says that a follower sends a ReadIndex.
+pub(super) fn asks_for_read_index(follower: impl Display, leader: impl Display) -> String {
+    tr!("{follower} asks {leader} which entries the read must include.")
+}
+
+/// Describes a server's answer to a client. A leader also refuses requests, for example while it hands over.
+fn reply(from: &Endpoint, client: &str, answer: &ClientAnswer) -> String {
+    match answer {
+        ClientAnswer::Done { outcome: Outcome::Done, index } => {
+            tr!("{from} tells {client} that the request is carried out (entry {index}).")
         }
+        ClientAnswer::Done { outcome: returned, .. } => sentences([
+            tr!("{from} tells {client} the result of the request."),
+            capital(full_stop(&outcome(returned))),
+        ]),
+        ClientAnswer::NotLeader { leader: Some(leader) } => {
+            tr!("{from} tells {client} to ask {leader}, the leader.")
+        }
+        ClientAnswer::NotLeader { leader: None } => {
+            tr!("{from} refuses the request, and does not tell {client} whom to ask instead.")
+        }
+        ClientAnswer::Unknown => tr!("{from} cannot tell {client} whether the request will be carried out."),
     }
 }
 
@@ -86,24 +96,22 @@ fn peer_name(message: &Message) -> String {
         Body::InstallSnapshotReply(_) => tr!("InstallSnapshot answered"),
         Body::TimeoutNow => "TimeoutNow".to_owned(),
         Body::ReadIndex(_) => "ReadIndex".to_owned(),
-        Body::ReadIndexReply(_) => tr!("index to read at"),
+        Body::ReadIndexReply(_) => tr!("ReadIndex answered"),
     }
 }
 
-/// Describes a message between two servers in a sentence.
+/// Describes a message between two servers.
 fn peer(message: &Message, meaning: Option<AppendAnswer>) -> String {
-    let Message { from, to, .. } = *message;
+    let Message { from, to, term, .. } = *message;
     match &message.body {
-        Body::RequestVote(request) => tr!(
-            "{from} asks for a vote in term {term}; its log ends with {entry}.",
-            term = request.campaign_term,
-            entry = log_end(request.last_log)
-        ),
-        Body::PreVote(request) => tr!(
-            "{from} asks whether it would get a vote in term {term}; its log ends with {entry}.",
-            term = request.campaign_term,
-            entry = log_end(request.last_log)
-        ),
+        Body::RequestVote(request) => sentences([
+            tr!("{from} asks for a vote in term {term}.", term = request.campaign_term),
+            end_of_log(request.last_log),
+        ]),
+        Body::PreVote(request) => sentences([
+            tr!("{from} asks whether it would get a vote in term {term}.", term = request.campaign_term),
+            end_of_log(request.last_log),
+        ]),
         Body::RequestVoteReply(reply) => {
             full_stop(&vote::answer(from, to, reply.campaign_term, vote::Answer::to_vote(reply.vote_granted)))
         }
@@ -113,63 +121,76 @@ fn peer(message: &Message, meaning: Option<AppendAnswer>) -> String {
             reply.campaign_term,
             vote::Answer::to_pre_vote(reply.vote_granted),
         )),
-        Body::AppendEntries(append) => match (append.entries.first(), append.entries.last()) {
-            (Some(first), Some(last)) => tr!(
-                "{from} sends {entries}. The entry before is {entry}.",
-                entries = entries(first.index, last.index),
-                entry = log_end(append.prev_log)
-            ),
-            _ => tr!(
-                "{from} says that it leads term {term} and has committed {index}.",
-                term = message.term,
-                index = append.leader_commit
-            ),
-        },
+        Body::AppendEntries(append) => append_entries(message, append),
         Body::AppendEntriesReply(reply) => match reply.outcome {
             AppendOutcome::Success { match_index: Index::ZERO } => {
                 tr!("{from} confirms that {to} still leads.")
             }
-            AppendOutcome::Success { match_index } => {
-                tr!("{from} confirms the leader's log up to entry {index}.", index = match_index)
+            AppendOutcome::Success { match_index: index } => {
+                tr!("{from} confirms that its log matches the leader’s up to entry {index}.")
             }
             AppendOutcome::Failure { .. } if meaning == Some(AppendAnswer::OldTerm) => {
-                tr!(
-                    "{from} refuses a request of an old term: it is in term {term} already.",
-                    term = message.term
-                )
+                tr!("{from} is in term {term} already, so it refuses a message from an older term.")
             }
-            AppendOutcome::Failure { .. } if meaning.is_none() => {
-                tr!("{from} refuses an AppendEntries of {to}.")
-            }
+            AppendOutcome::Failure { .. } if meaning.is_none() => tr!("{from} refuses a message from {to}."),
             AppendOutcome::Failure { prev_log_index, conflict_index, .. } => tr!(
-                "The log of {from} does not match at {prev_log_index}: the leader should try from {conflict_index}."
+                "{from} refuses, because its log does not match at entry {prev_log_index}. It suggests trying again \
+                 from entry {conflict_index}."
             ),
         },
         Body::InstallSnapshot(install) => tr!(
-            "{from} sends its state up to {entry}, in place of entries that it no longer has.",
+            "{from} sends its snapshot, which covers the log up to {entry}.",
             entry = log_end(install.last_included)
         ),
         Body::InstallSnapshotReply(reply) if reply.match_index == Index::ZERO => match reply.next_offset {
-            0 => tr!("{from} has taken nothing of the snapshot. It is in term {term}.", term = message.term),
+            0 => tr!("{from} has taken no part of the snapshot. It is in term {term}."),
             offset => tr!("{from} asks for the rest of the snapshot, from byte {offset}."),
         },
         Body::InstallSnapshotReply(reply) => {
-            tr!("{from} confirms the leader's log up to entry {index}.", index = reply.match_index)
+            tr!(
+                "{from} confirms that its log matches the leader’s up to entry {index}.",
+                index = reply.match_index
+            )
         }
-        Body::ReadIndex(_) => {
-            full_stop(&tr!("{node} asks {leader} from which index it may read", node = from, leader = to))
-        }
+        Body::ReadIndex(_) => asks_for_read_index(from, to),
         Body::ReadIndexReply(reply) => match reply.read_index {
-            Some(index) => tr!("{from} still leads: read at {index} or later."),
-            None => tr!("{from} does not lead: ask another."),
+            Some(index) => {
+                tr!("{from} still leads. {to} may answer the read once it has applied entry {index}.")
+            }
+            None => tr!("{from} tells {to} that it is not the leader."),
         },
-        Body::TimeoutNow => tr!("{from} hands leadership over: start an election at once."),
+        Body::TimeoutNow => tr!("{from} hands over, and tells {to} to start an election at once."),
+    }
+}
+
+fn end_of_log(last: EntryId) -> String {
+    if last.index == Index::ZERO {
+        tr!("Its log is empty.")
+    } else {
+        tr!("Its log ends with {entry}.", entry = log_end(last))
+    }
+}
+
+fn append_entries(Message { from, term, .. }: &Message, append: &AppendEntries) -> String {
+    let Some(last) = append.entries.last() else {
+        return match append.leader_commit {
+            Index::ZERO => tr!("{from} says that it leads term {term}."),
+            index => {
+                tr!("{from} says that it leads term {term}, and that entries up to {index} are committed.")
+            }
+        };
+    };
+    let entries = entries(append.prev_log.index.next(), last.index);
+    if append.prev_log.index == Index::ZERO {
+        tr!("{from} sends {entries}, the first of its log.")
+    } else {
+        tr!("{from} sends {entries}, to be put after {previous}.", previous = log_end(append.prev_log))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{AppendEntries, Entry, EntryId, Index, NodeId, Payload, Term};
+    use mini_raft_core::raft::{Entry, NodeId, Payload, Term};
 
     use super::*;
 
@@ -191,13 +212,19 @@ mod tests {
     fn an_append_without_entries_is_a_heartbeat() {
         let heartbeat = append(Vec::new());
         assert_eq!(message_name(&heartbeat), "heartbeat");
-        assert_eq!(message(&heartbeat, None), "node-1 says that it leads term 4 and has committed 12.");
+        assert_eq!(
+            message(&NodeId(1).into(), &heartbeat, None),
+            "node-1 says that it leads term 4, and that entries up to 12 are committed."
+        );
     }
 
     #[test]
     fn an_append_names_its_entries() {
         let payload = append(vec![Entry { term: Term(4), index: Index(13), payload: Payload::Noop }]);
         assert_eq!(message_name(&payload), "AppendEntries with 1 entry");
-        assert_eq!(message(&payload, None), "node-1 sends entry 13. The entry before is entry 12 of term 3.");
+        assert_eq!(
+            message(&NodeId(1).into(), &payload, None),
+            "node-1 sends entry 13, to be put after entry 12 of term 3."
+        );
     }
 }

@@ -63,11 +63,11 @@ pub fn checked_lines(Checklist { lines, deciding, .. }: Checklist) -> AnyView {
     view! { <ol class="checked-lines">{lines.collect_view()}</ol> }.into_any()
 }
 
-fn checked_line(Line { rule, values, sign }: Line, is_deciding: bool) -> impl IntoView {
+fn checked_line(Line { rule, values, sign, is_harmless }: Line, is_deciding: bool) -> impl IntoView {
     let [name, picture, spoken] = sign.words();
     let values = (!values.is_empty()).then(|| view! { " " <span>{sentence(values)}</span> });
     view! {
-        <li data-sign=name aria-current=is_deciding.then_some("true")>
+        <li data-sign=name class:harmless=is_harmless aria-current=is_deciding.then_some("true")>
             <i role="img" aria-label=spoken>{picture}</i><div>{rule}{values}</div>
         </li>
     }

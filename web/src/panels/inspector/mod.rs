@@ -55,10 +55,10 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     view! {
         <div class="inspector" data-hue=move || view.read().term.and_then(hue)>
             <h2 class="inspector-heading" hidden=move || heading.read().is_empty()>{move || explained(heading.get())}</h2>
-            {move || forecast.get().map(forecast_box)}
             <Show when=move || view.read().why.is_some()>
                 <MainQuestion heading_terms why/>
             </Show>
+            {move || forecast.get().map(forecast_box)}
             {move || link.get().map(|(from, to)| view! { <Link view from to/> })}
             {move || first_direction.get().map(|_| view! { <Directions view/> })}
             <Show when=move || view.read().chain.is_some()><Chain view/></Show>
@@ -153,9 +153,12 @@ fn Question(view: Signal<InspectorView>, question: String, known: Memo<TermIds>)
 #[component]
 fn Explanation(why: Signal<Why>, known: Memo<TermIds>) -> impl IntoView {
     let words = Memo::new(move |_| why.read().answer.clone());
+    let label = Memo::new(move |_| why.read().label);
     let answer = move || {
         let words = words.read();
-        (!words.is_empty()).then(|| view! { <p>{explained_except(&known.read(), &words)}</p> })
+        let label = label.get();
+        let label = (!label.is_empty()).then(|| view! { <small class="why-label">{label}</small> });
+        (!words.is_empty()).then(|| view! { <p>{label}{explained_except(&known.read(), &words)}</p> })
     };
     let rule = Memo::new(move |_| why.read().rule);
     let event = Memo::new(move |_| why.read().event);

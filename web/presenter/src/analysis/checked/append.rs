@@ -25,6 +25,8 @@ pub enum AppendCheck {
 /// What a message does to a log. Each range is a first and a last index.
 #[derive(Clone, Copy, Debug)]
 pub struct LogChange {
+    /// Whether the message has no entries.
+    pub is_heartbeat: bool,
     /// The follower's first conflicting entry, and the leader's entry at the same index.
     pub conflict: Option<(EntryId, EntryId)>,
     pub removed: Option<(Index, Index)>,
@@ -41,7 +43,7 @@ impl ReceiverChecks {
     /// lines hold. The third finds the conflict at index 3, and is the deciding one. The follower still goes on to
     /// append the entry.
     pub(super) fn append_request(&mut self, delivery: &Delivery, request: &AppendEntries) {
-        let Delivery { message, before, after, facts } = delivery;
+        let Delivery { message, before, after, facts, .. } = delivery;
         let is_accepted = facts.iter().any(|fact| matches!(fact, Fact::AppendAccepted { .. }));
         let is_refused = facts.iter().any(|fact| matches!(fact, Fact::AppendRefused { .. }));
         let is_ignored = !is_accepted && !is_refused;
@@ -80,9 +82,9 @@ impl ReceiverChecks {
 
         // Steps 4 and 5 cannot fail.
         let appends_line = self.lines.len();
-        self.add(Check::Append(AppendCheck::Appends(change)), Sign::Holds);
+        self.add(Check::Append(AppendCheck::Appends(change)), Sign::Step);
         let commits = AppendCheck::Commits { from: before.commit_index(), to: after.commit_index() };
-        self.add(Check::Append(commits), Sign::Holds);
+        self.add(Check::Append(commits), Sign::Step);
 
         // If no line has stopped the follower, the one that best explains its new log counts as deciding.
         let main_line = if removes {
@@ -112,6 +114,7 @@ impl LogChange {
         let first_added = sent().find(|entry| !before.holds(*entry) && after.holds(*entry));
         let keeps_tail = first_removed.is_none() && last_sent < last_before;
         LogChange {
+            is_heartbeat: request.entries.is_empty(),
             conflict: at_same_index.find(|(ours, theirs)| ours != theirs),
             removed: first_removed.map(|first| (first.index, last_before)),
             added: first_added.map(|first| (first.index, last_sent)),

@@ -33,7 +33,6 @@ pub enum CommitCheck {
 pub enum Acknowledgement {
     /// `match_index` rises.
     More {
-        from: Index,
         to: Index,
     },
     /// `next_index` falls, by more than one only after a hint.
@@ -99,7 +98,7 @@ impl ReceiverChecks {
         let only_serves_read =
             read.is_some() && matches!(news, Acknowledgement::Known(_) | Acknowledgement::OutdatedRefusal);
         if !only_serves_read {
-            let confirmed = if let Acknowledgement::More { to, .. } = news { Some(to) } else { None };
+            let confirmed = if let Acknowledgement::More { to } = news { Some(to) } else { None };
             self.add(Check::Commit(CommitCheck::Accepted(news)), Sign::of(confirmed.is_some()));
             self.add_commit_rule(delivery, reply, confirmed.unwrap_or_default());
             self.decided_at = Some(self.deciding());
@@ -113,7 +112,7 @@ impl ReceiverChecks {
     ///
     /// Both count in the state before the reply, because a commit may change the voters or end the leadership.
     fn add_commit_rule(&mut self, delivery: &Delivery, reply: &AppendEntriesReply, confirmed: Index) {
-        let Delivery { message, before, after, facts } = delivery;
+        let Delivery { message, before, after, facts, .. } = delivery;
         // The copies of a follower that has lost its disk do not count.
         let new_match = reply.forgetful.is_none().then_some((message.from, confirmed));
         let uncommitted = || before.log().iter_from(before.commit_index().next()).map(Entry::id);
@@ -156,7 +155,7 @@ fn standing(leader: &Node<Switchable>, entry: EntryId) -> Standing {
 /// fallen, the reply has brought nothing new.
 fn acknowledgement(Delivery { before, facts, .. }: &Delivery, outcome: AppendOutcome) -> Acknowledgement {
     let news = facts.iter().find_map(|fact| match *fact {
-        Fact::MatchAdvanced { from, to, .. } => Some(Acknowledgement::More { from, to }),
+        Fact::MatchAdvanced { to, .. } => Some(Acknowledgement::More { to }),
         Fact::NextIndexBacked { from, to, conflict_term, .. } if to < from => {
             let skips_entries = to.next() < from;
             let hint = skips_entries.then(|| hint(before, conflict_term));
@@ -182,7 +181,7 @@ fn hint(leader: &Node<Switchable>, conflict_term: Option<Term>) -> Hint {
 
 /// Returns the line for the read that waits, if this reply counts for it.
 fn read_line(
-    Delivery { message, before, after, facts }: &Delivery,
+    Delivery { message, before, after, facts, .. }: &Delivery,
     reply: &AppendEntriesReply,
 ) -> Option<(Check, Sign)> {
     let round = before.round_of_read()?;

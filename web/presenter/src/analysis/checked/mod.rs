@@ -28,6 +28,8 @@ pub struct ReceiverChecks {
     pub sender: Endpoint,
     pub receiver: Endpoint,
     pub lines: Vec<(Check, Sign)>,
+    /// The number of servers in the run, including those that do not vote.
+    pub servers: usize,
     /// The position of the line that has decided, unless that is the last one.
     decided_at: Option<usize>,
 }
@@ -60,6 +62,8 @@ pub enum Sign {
     Fails,
     /// It fails, but this run leaves out its rule.
     LeftOut,
+    /// The line is a step that cannot fail.
+    Step,
     /// An earlier line has decided.
     NotReached,
 }
@@ -102,7 +106,7 @@ impl ReceiverChecks {
         {
             return None;
         }
-        let mut checks = ReceiverChecks::new(message.from.into(), message.to.into());
+        let mut checks = ReceiverChecks::new(message.from.into(), message.to.into(), delivery.servers);
         let decides_on_vote =
             facts.iter().any(|fact| matches!(fact, Fact::VoteGranted { .. } | Fact::VoteRefused { .. }));
         match &message.body {
@@ -124,8 +128,8 @@ impl ReceiverChecks {
         self.decided_at.unwrap_or(self.lines.len() - 1)
     }
 
-    fn new(sender: Endpoint, receiver: Endpoint) -> ReceiverChecks {
-        ReceiverChecks { sender, receiver, lines: Vec::new(), decided_at: None }
+    fn new(sender: Endpoint, receiver: Endpoint, servers: usize) -> ReceiverChecks {
+        ReceiverChecks { sender, receiver, lines: Vec::new(), servers, decided_at: None }
     }
 
     /// Adds a line. The first one that fails decides.
@@ -147,6 +151,41 @@ impl ReceiverChecks {
         let is_counted = delivery.facts.iter().any(|fact| matches!(fact, Fact::VoteCounted { .. }));
         let holds = terms.theirs == terms.ours;
         self.add(Check::TermOfReply(terms), Sign::of(holds || is_counted).by_rule(holds));
+    }
+}
+
+impl Check {
+    /// Whether a "no" to this question is part of a healthy run: a count is still short, or an answer brings nothing
+    /// new. A refusal, a wrong term and a conflict are not.
+    pub fn is_no_harmless(&self) -> bool {
+        match self {
+            Check::TermOfRequest(_) | Check::TermOfReply(_) | Check::Append(_) => false,
+            Check::Vote(check) => matches!(
+                check,
+                VoteCheck::IsCandidate(_) | VoteCheck::IsNew(Ballot::Repeated) | VoteCheck::Majority { .. }
+            ),
+            Check::PreVote(check) => matches!(
+                check,
+                PreVoteCheck::IsPreCandidate(_)
+                    | PreVoteCheck::IsNew(Ballot::Repeated)
+                    | PreVoteCheck::Majority(_)
+            ),
+            Check::Commit(check) => matches!(
+                check,
+                CommitCheck::Leads(_)
+                    | CommitCheck::Accepted(Acknowledgement::Known(_))
+                    | CommitCheck::NewOnMajority { .. }
+                    | CommitCheck::Read(_)
+            ),
+            Check::Request(check) => matches!(
+                check,
+                RequestCheck::CommittedInOwnTerm(_)
+                    | RequestCheck::Confirmed(_)
+                    | RequestCheck::IsReadOpen
+                    | RequestCheck::HasApplied { .. }
+                    | RequestCheck::IsOpen(_)
+            ),
+        }
     }
 }
 

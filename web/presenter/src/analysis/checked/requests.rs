@@ -77,7 +77,7 @@ impl Arrival<'_> {
                 _ => return None,
             },
         };
-        let mut checks = ReceiverChecks::new(from.clone(), to.clone());
+        let mut checks = ReceiverChecks::new(from.clone(), to.clone(), self.after.machines().len());
         for (check, sign) in lines {
             checks.add(Check::Request(check), sign);
         }

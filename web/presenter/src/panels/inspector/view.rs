@@ -35,7 +35,7 @@ pub struct InspectorView {
     pub heading: String,
     /// The term whose colour the inspector has.
     pub term: Option<u64>,
-    /// What the subject will do, if it is a message in flight.
+    /// What the subject will do, if it is a message in flight. After its arrival in a lecture, what it has done.
     pub forecast: Option<Forecast>,
     /// The main question about the subject's state, with its answer.
     pub why: Option<Why>,
@@ -74,6 +74,8 @@ pub enum Subject {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Why {
     pub question: String,
+    /// A label above the answer, if `question` is a statement. Mostly empty.
+    pub label: &'static str,
     /// The answer, with the values behind it.
     pub answer: String,
     pub rule: Option<Clause>,
@@ -186,7 +188,7 @@ impl InspectorView {
             Subject::Selected(Selection::Message(_)) => self.why.clone().map(|why| Why {
                 question: tr!("What does this message say?"),
                 answer: why.question,
-                ..why
+                ..Why::default()
             }),
             _ => self.node().and_then(|id| plain::why_in_role(analysis, NodeId(id))),
         };
@@ -205,7 +207,7 @@ impl InspectorView {
         let answer = text::lesson::ANSWER_FIRST.to_string();
         let is_asked_for = matches!(self.subject, Subject::Selected(_)) && self.directions.is_empty();
         let why = is_asked_for.then(|| Why { question: tr!("Why?"), answer, ..Why::default() });
-        InspectorView { why, more: Vec::new(), related: Vec::new(), chain: None, ..self }
+        InspectorView { why, forecast: None, more: Vec::new(), related: Vec::new(), chain: None, ..self }
     }
 }
 
@@ -254,7 +256,8 @@ pub fn inspector_view(session: &PageSession, parts: Parts) -> InspectorView {
         inspector_view_for(session.analysis(), past, selection, parts)
     });
     let link = view.link.and_then(|link| link::editable_settings(link, session.source()));
-    let forecast = if parts.has(Part::Laboratory) { forecast::forecast(session) } else { None };
+    let forecast =
+        if parts.has(Part::Laboratory) { forecast::forecast(session).or(view.forecast) } else { None };
     let view = InspectorView { link, forecast, jump_count: session.player.jump_count, ..view };
     if session.has_open_question() { view.without_reasons() } else { view }
 }
@@ -288,13 +291,16 @@ pub fn inspector_view_of(analysis: Analysis, past: Past, selection: Selection) -
         Selection::Event(seq) => event::view(past, seq),
         Selection::Entry { node, index } => entry::view(world, NodeId(node), Index(index)),
     };
-    let Some(mut view) = view else { return missing_view(selection) };
-    view.sections.extend(message::checks_section(analysis, past, selection));
-    let related = related(world, past, selection)
+    let Some(view) = view else { return missing_view(selection) };
+    // The explanation of a message already has its cause.
+    let related =
+        if matches!(selection, Selection::Message(_)) { Vec::new() } else { related(world, past, selection) };
+    let related = related
         .into_iter()
         .map(|(how, event)| RelatedView { event: event.seq, how, text: text::event(event) })
         .collect();
-    InspectorView { subject: Subject::Selected(selection), related, ..view }
+    let forecast = message::past_checks(analysis, past, selection);
+    InspectorView { subject: Subject::Selected(selection), forecast, related, ..view }
 }
 
 /// Returns the view that says why the selected item cannot be shown.

@@ -59,8 +59,11 @@ fn an_entry_that_cannot_follow_a_safe_one_is_never_committed() {
 fn a_refusal_is_explained_by_the_reason_of_its_sender() {
     let steps = format!(r#"{OLD_LEADER},{{"at_ms":300,"do":"heal","from":"node-0","to":"node-2"}}"#);
     let cases: [(&[&str], &str); 2] = [
-        (&[], "node-2 refuses a request of an old term: it is in term 2 already."),
-        (&["stale-term-rejected"], "The log of node-2 does not match at 3: the leader should try from 3."),
+        (&[], "node-2 is in term 2 already, so it refuses a message from an older term."),
+        (
+            &["stale-term-rejected"],
+            "node-2 refuses, because its log does not match at entry 3. It suggests trying again from entry 3.",
+        ),
     ];
     for (without, expected) in cases {
         let mut session = played(without, &steps, 300);

@@ -49,7 +49,7 @@ fn a_released_lecture_sends_ahead_and_shows_that() {
     after(&mut session, ADD);
     choose(&mut session, 1, "Heartbeat");
     assert!(marks(&session).starts_with("S2 next_index 4"));
-    assert_eq!(deliver(&mut session, "S1 → S2, S2 → S1"), "S2 has refused, so S1 steps back to entry 3.");
+    assert_eq!(deliver(&mut session, "S1 → S2, S2 → S1"), "S2 has refused, so S1 tries again from entry 3.");
 }
 
 #[test]
@@ -83,7 +83,10 @@ fn a_read_has_a_count() {
         "S1 counts the answer of S2 for the read. It has 2, and needs 3."
     );
     assert!(deliver(&mut session, "S3 → S1").ends_with("It answers the read now."));
-    assert_eq!((values(&session, 2).as_str(), waiting(&session, "S1 → c1").len()), ("3 of 5 voters", 1));
+    assert_eq!(
+        (values(&session, 2).as_str(), waiting(&session, "S1 → c1").len()),
+        ("For the read, it counts 3 of 5 servers.", 1)
+    );
 }
 
 #[test]
@@ -113,9 +116,9 @@ fn an_entry_is_new_on_a_majority_only_once() {
     choose(&mut session, 3, "Heartbeat");
     assert_eq!(
         deliver(&mut session, "S3 → S1, S1 → S3, S3 → S1, S1 → S3"),
-        "S3 learns that S1 has its log up to entry 2."
+        "S3 learns that the log of S1 matches its own up to entry 2."
     );
-    assert_eq!([signs(&session), values(&session, 3)], ["✓✓✓✕–", "a majority had entry 2 before"]);
+    assert_eq!([signs(&session), values(&session, 3)], ["✓✓✓✕–", "A majority had entry 2 before."]);
 }
 
 #[test]

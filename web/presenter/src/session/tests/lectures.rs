@@ -71,7 +71,7 @@ fn split_vote() -> PageSession {
     choose(&mut session, 1, "Time out");
     choose(&mut session, 3, "Time out");
     assert_eq!(deliver(&mut session, "S1 → S2, S3 → S4"), "S4 votes for S3 in term 2.");
-    assert_eq!(deliver(&mut session, "S3 → S2"), "S2 refuses S3: it has already voted for S1 in term 2.");
+    assert_eq!(deliver(&mut session, "S3 → S2"), "S2 has already voted for S1 in term 2, so it refuses S3.");
     session
 }
 
@@ -103,7 +103,7 @@ fn a_follower_that_was_cut_off_unseats_the_leader_but_cannot_win() {
     choose(&mut session, 5, "Time out");
     assert_eq!(
         deliver(&mut session, "S5 → S1"),
-        "S1 steps down for term 5, but refuses S5: its own log is more up-to-date."
+        "S1 steps down for term 5. It has a more up-to-date log, so it refuses S5."
     );
     assert_eq!(signs(&session), "✓✓✕");
     assert_eq!(deliver_all(&mut session), "All messages have arrived. Nobody leads now.");
@@ -116,15 +116,15 @@ fn a_new_leader_repairs_a_log_one_refusal_at_a_time() {
     choose(&mut session, 2, "Make it the leader");
     choose(&mut session, 2, "Heartbeat");
     assert_eq!(marks(&session), "S1 next_index 5, S3 next_index 5");
-    assert_eq!(deliver(&mut session, "S2 → S1"), "S1 refuses S2: it does not have entry 4 of term 6.");
-    assert_eq!(deliver(&mut session, "S1 → S2"), "S1 has refused, so S2 steps back to entry 4.");
+    assert_eq!(deliver(&mut session, "S2 → S1"), "S1 lacks entry 4 of term 6, so it refuses the message.");
+    assert_eq!(deliver(&mut session, "S1 → S2"), "S1 has refused, so S2 tries again from entry 4.");
     assert_eq!(
         deliver(&mut session, "S2 → S1, S1 → S2"),
-        "S2 has no entry of term 5, so it skips that term of S1, back to entry 2."
+        "S2 has no entry of term 5, so it skips that whole term, and tries again from entry 2."
     );
     assert_eq!(marks(&session), "S1 next_index 2, S3 next_index 5");
-    assert_eq!(deliver(&mut session, "S2 → S1"), "S1 removes its entries 2 to 3, and takes entry 2 of S2.");
-    assert_eq!((signs(&session).as_str(), logs(&session).as_str()), ("✓✓✕✓✓", "46/46667/4666"));
+    assert_eq!(deliver(&mut session, "S2 → S1"), "S1 replaces its entries 2 to 3 with the leader’s entry 2.");
+    assert_eq!((signs(&session).as_str(), logs(&session).as_str()), ("✓✓✕→→", "46/46667/4666"));
     deliver(&mut session, "S1 → S2");
     assert_eq!(marks(&session), "S1 next_index 3, S3 next_index 5");
     deliver_all(&mut session);
@@ -159,7 +159,7 @@ fn a_late_duplicate_cuts_nothing_off_unless_that_rule_is_left_out() {
     assert_eq!(caption(&session), "S2 finds nothing new and no conflict, so it keeps entry 3.");
     assert_eq!(logs(&session), "122/122/1/1/1");
     let session = late_duplicate(without("matching-kept"));
-    assert_eq!((signs(&session).as_str(), logs(&session).as_str()), ("✓✓!✓✓", "122/12/1/1/1"));
+    assert_eq!((signs(&session).as_str(), logs(&session).as_str()), ("✓✓!→→", "122/12/1/1/1"));
 }
 
 #[test]
@@ -170,11 +170,8 @@ fn an_old_leader_sends_a_heartbeat_is_refused_and_steps_down() {
     make(&mut session, "lead 2");
     after(&mut session, ClusterMsg::HealAll);
     choose(&mut session, 1, "Heartbeat");
-    assert_eq!(
-        deliver(&mut session, "S1 → S3"),
-        "S3 refuses S1: the message is of term 2, and it is in term 3."
-    );
-    assert_eq!((signs(&session).as_str(), role(&session, 1)), ("✕––––", (RoleName::Leader, 2)));
+    assert_eq!(deliver(&mut session, "S1 → S3"), "S3 is in term 3, so it refuses this message from term 2.");
+    assert_eq!((signs(&session).as_str(), role(&session, 1)), ("✕––", (RoleName::Leader, 2)));
     assert_eq!(deliver(&mut session, "S3 → S1"), "S1 hears of term 3 from S3, and steps down.");
     assert_eq!(role(&session, 1), (RoleName::Follower, 3));
 }
@@ -206,7 +203,7 @@ fn an_append_counts_once_although_its_client_asks_two_leaders() {
     assert_eq!(signs(&session), "✓✓");
 
     after(&mut session, ClusterMsg::Request { op: Op::Get { key: "k".into() }, to: Some(2), once: false });
-    assert_eq!(deliver(&mut session, "c1 → S3"), "S3 asks S2 from which index it may read.");
+    assert_eq!(deliver(&mut session, "c1 → S3"), "S3 asks S2 which entries the read must include.");
     assert_eq!(signs(&session), "✓");
     deliver_all(&mut session);
     let read = session.world().clients().next().and_then(|it| it.last()).map(|it| it.result.clone());
@@ -227,7 +224,7 @@ fn a_refusal_of_an_earlier_request_for_a_vote_says_nothing_about_this_term() {
     (0..2).for_each(|_| choose(&mut session, 1, "Time out"));
     assert_eq!(
         deliver(&mut session, "S1 → S2, S1 → S2, S2 → S1"),
-        "S1 ignores S2: this answers its earlier request, of term 2."
+        "S2 answers an old request, for term 2, so S1 ignores the answer."
     );
     assert_eq!(deliver(&mut session, "S2 → S1"), "S1 counts the vote of S2. It has 2, and needs 3.");
 }

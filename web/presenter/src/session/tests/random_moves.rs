@@ -3,6 +3,7 @@
 
 mod free_runs;
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 use mini_raft_core::raft::{AppendEntries, AppendOutcome, Body, EntryId, Index, Message, RoleName};
@@ -51,33 +52,42 @@ impl State {
         index.checked_sub(1).map_or(Some(0), |at| self.log.get(at).copied())
     }
 
-    /// Returns whether a log that ends with this entry is up-to-date enough, and the values that decide.
-    fn compare_log(&self, last: EntryId) -> (bool, String) {
+    /// Returns whether the sender's log, which ends with `last`, is up-to-date enough, and the values that decide.
+    fn compare_log(&self, message: &Message, last: EntryId) -> (bool, String) {
+        let (from, to) = (message.from.0, message.to.0);
         let ours = (self.log.last().copied().unwrap_or(0), self.log.len() as u64);
         let theirs = (last.term.0, last.index.0);
-        let values = if theirs.0 == ours.0 { compared(theirs.1, ours.1) } else { compared(theirs.0, ours.0) };
+        let values = match (theirs, ours) {
+            ((0, 0), (0, 0)) => String::new(),
+            ((0, 0), _) => format!("{from} {to}"),
+            (_, (0, 0)) => format!("{to} {from}"),
+            ((term, length), _) if theirs == ours => format!("{length} {term}"),
+            ((term, length), (own, own_length)) if term == own => {
+                format!("{term} {from} {length} {to} {own_length}")
+            }
+            ((term, _), (own, _)) => format!("{from} {term} {to} {own}"),
+        };
         (theirs >= ours, values)
     }
 
     /// Handles a message by Figure 2. Returns the lines that it reaches, or `None` for another message.
     fn receive(&mut self, message: &Message, servers: usize, voters: usize) -> Option<Lines> {
         let (from, term, own) = (message.from, message.term.0, self.term);
-        let (mut lines, terms) = (Lines::default(), compared(term, own));
-        // A follower's line also names the term that it moves to.
-        let moves = term > own && self.role == Some(RoleName::Follower);
-        let request_terms = if moves { format!("{terms} {term}") } else { terms.clone() };
+        let (mut lines, terms) = (Lines::default(), compared_terms(message, own));
+        // The line also names a receiver that gives way to the leader of its own term.
+        let gives_way = term == own && self.role != Some(RoleName::Follower);
         if term > own {
             self.follow(term);
         }
         match &message.body {
             Body::RequestVote(request) => {
-                let (is_up_to_date, logs) = self.compare_log(request.last_log);
+                let (is_up_to_date, logs) = self.compare_log(message, request.last_log);
                 let vote = match self.voted_for {
-                    Some(vote) if vote == message.to => String::new(),
-                    Some(vote) => vote.0.to_string(),
-                    None => term.to_string(),
+                    Some(vote) if vote == from => from.0.to_string(),
+                    Some(vote) if vote != message.to => format!("{} {term}", vote.0),
+                    _ => term.to_string(),
                 };
-                if lines.add(term >= own, request_terms)
+                if lines.add(term >= own, terms)
                     && lines.add(self.voted_for.is_none_or(|it| it == from), vote)
                     && lines.add(is_up_to_date, logs)
                 {
@@ -101,7 +111,8 @@ impl State {
                 }
             }
             Body::AppendEntries(request) => {
-                if lines.add(term >= own, request_terms) {
+                if lines.add(term >= own, if gives_way { format!("{terms} {}", message.to.0) } else { terms })
+                {
                     self.follow(term);
                     self.append(request, &mut lines);
                 }
@@ -132,20 +143,21 @@ impl State {
             self.log[previous..].iter().zip(&sent).take_while(|(ours, theirs)| ours == theirs).count();
         let first_new = previous + shared + 1;
         let conflict = self.term_at(first_new).zip(sent.get(shared));
-        let values = conflict.map(|(ours, theirs)| format!("{first_new} {ours} {theirs}"));
-        if !lines.add(conflict.is_none(), values.unwrap_or_default()) {
+        let values = conflict.map(|(ours, theirs)| {
+            format!("{first_new} {ours} {theirs} {}", range(first_new, self.log.len()))
+        });
+        if conflict.is_some() {
             self.log.truncate(first_new - 1);
         }
         self.log.extend(&sent[shared..]);
-        let appended = match sent.len() - shared {
-            0 => String::new(),
-            1 => first_new.to_string(),
-            _ => format!("{first_new} {}", self.log.len()),
-        };
-        lines.add(true, appended);
+        // A heartbeat has no lines about entries.
+        if !sent.is_empty() {
+            lines.add(conflict.is_none(), values.unwrap_or_default());
+            lines.add_step(range(first_new, previous + sent.len()));
+        }
         let (end, was) = (previous + request.entries.len(), self.commit);
         self.commit = was.max(end.min(request.leader_commit.0 as usize));
-        lines.add(true, if self.commit > was { format!("{was} {}", self.commit) } else { was.to_string() });
+        lines.add_step(if self.commit > was { self.commit.to_string() } else { String::new() });
         // A heartbeat only tests the entry before, and an old message matters by what it does not cut off.
         lines.deciding = match sent.first() {
             None => 1,
@@ -169,7 +181,7 @@ impl State {
         };
         let (index, known) = (match_index.0 as usize, self.matches[&from]);
         if !lines
-            .add(index > known, if index > known { format!("{known} {index}") } else { index.to_string() })
+            .add(index > known, if index > 0 { format!("{} {index}", from.0) } else { from.0.to_string() })
         {
             return;
         }
@@ -183,7 +195,10 @@ impl State {
         lines.add(open.is_some(), values);
         let Some(open) = open else { return };
         let (term, own) = (self.log[open - 1], self.term);
-        if lines.add(term == own, format!("{term} {} {own}", if term == own { '=' } else { '≠' })) {
+        if lines.add(
+            term == own,
+            if term == own { format!("{open} {term}") } else { format!("{open} {term} {own}") },
+        ) {
             self.commit = open;
         }
     }
@@ -231,7 +246,7 @@ impl Reads {
 #[derive(Debug, Default)]
 struct Lines {
     signs: String,
-    /// The numbers and signs of comparison in each line, if Figure 2 fixes them.
+    /// The numbers in each line, including those of servers, if Figure 2 fixes them.
     values: Vec<Option<String>>,
     deciding: usize,
 }
@@ -240,6 +255,11 @@ impl Lines {
     fn add(&mut self, holds: bool, values: impl Into<String>) -> bool {
         self.push(holds, Some(values.into()));
         holds
+    }
+
+    fn add_step(&mut self, values: String) {
+        self.signs.push('→');
+        self.values.push(Some(values));
     }
 
     fn push(&mut self, holds: bool, values: Option<String>) {
@@ -264,15 +284,30 @@ impl Lines {
         assert_eq!((&signs.collect::<String>(), shown.deciding), (&self.signs, self.deciding), "{shown:?}");
         for (line, expected) in shown.lines.iter().filter(|it| it.sign != Sign::NotReached).zip(&self.values)
         {
-            let parts = line.values.split(|it: char| !it.is_ascii_digit() && !"<=>≠≤≥".contains(it));
+            let parts = line.values.split(|it: char| !it.is_ascii_digit());
             let values = parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ");
             assert!(expected.as_ref().is_none_or(|it| *it == values), "{expected:?}: {shown:?}");
         }
     }
 }
 
-fn compared(left: u64, right: u64) -> String {
-    format!("{left} {} {right}", ["<", "=", ">"][usize::from(left >= right) + usize::from(left > right)])
+/// Returns the numbers in the line about the term, for a receiver in the term `own`.
+fn compared_terms(message: &Message, own: u64) -> String {
+    let (term, to) = (message.term.0, message.to.0);
+    match term.cmp(&own) {
+        Ordering::Less => format!("{term} {to} {own}"),
+        Ordering::Equal => term.to_string(),
+        Ordering::Greater => format!("{to} {own} {term}"),
+    }
+}
+
+/// Returns the numbers that name these entries.
+fn range(first: usize, last: usize) -> String {
+    match first.cmp(&last) {
+        Ordering::Less => format!("{first} {last}"),
+        Ordering::Equal => first.to_string(),
+        Ordering::Greater => String::new(),
+    }
 }
 
 fn states(world: &World) -> Vec<State> {

@@ -4,55 +4,70 @@ use mini_raft_core::raft::{EntryId, Index};
 
 use super::{Ends, Words};
 use crate::analysis::checked::{AppendCheck, LogChange, Sign};
-use crate::text::labels::full_stop;
-use crate::text::{entries, log_end};
+use crate::text::{entries, log_end, sentences};
 use crate::{t, tr};
 
-/// Returns the question of a follower's check, the values that it has compared, and the outcome if this check decides.
+/// Returns the question of a follower's check, its answer, and the outcome if this check decides.
 pub(super) fn words(check: AppendCheck, sign: Sign, ends @ (leader, follower): Ends) -> Words {
     match check {
         AppendCheck::Previous { theirs, ours, is_ignored } => {
             let EntryId { index, term } = theirs;
             let values = if index == Index::ZERO {
-                tr!("no entry comes before")
+                tr!("None is needed at the start of the log.")
             } else {
                 match ours {
-                    Some(ours) if ours == theirs => tr!("both have entry {index} of t{term}"),
+                    Some(ours) if ours == theirs => tr!("Both have entry {index} of term {term}."),
                     Some(ours) => differs(ours, theirs),
-                    None => tr!("it has no entry {index}"),
+                    None => tr!("It has no entry {index}."),
                 }
             };
             let outcome = if sign == Sign::Fails {
-                tr!("{follower} refuses {leader}: it does not have {entry}.", entry = log_end(theirs))
+                tr!("{follower} lacks {entry}, so it refuses the message.", entry = log_end(theirs))
             } else if is_ignored {
-                tr!("{follower} ignores {leader}: a correct leader never sends this message.")
+                tr!("{follower} ignores this message, because a correct leader would never send it.")
             } else {
                 tr!("{follower} accepts the heartbeat of {leader}.")
             };
-            (t!("Same entry before?"), values, outcome)
+            (t!("Does it have the previous entry?"), values, outcome)
         }
         AppendCheck::Keeps(change) => {
             let values = match (change.conflict, change.removed.map(range)) {
-                (Some((ours, theirs)), Some(_)) => tr!(
-                    "its entry {index} is t{own_term}, not t{other_term}, so it removes all from there",
-                    index = ours.index,
-                    own_term = ours.term,
-                    other_term = theirs.term
-                ),
+                (Some((ours, theirs)), Some(removed)) => {
+                    sentences([differs(ours, theirs), tr!("It removes {removed}.")])
+                }
                 (Some((ours, theirs)), None) => differs(ours, theirs),
-                (None, Some(removed)) => tr!("none conflicts, but it removes {removed}"),
-                (None, None) => tr!("it removes nothing"),
+                (None, Some(removed)) => tr!("It needlessly removes {removed}."),
+                (None, None) => tr!("Nothing conflicts."),
             };
             (t!("Can it keep its entries?"), values, changed(change, ends))
         }
         AppendCheck::Appends(change) => {
-            let values = change.added.map_or_else(|| tr!("appended" => "nothing"), range);
-            (t!("What does it append?"), values, changed(change, ends))
+            let values = match change.added.map(range) {
+                Some(entries) => tr!("It appends {entries}."),
+                None => tr!("It appends nothing."),
+            };
+            ("", values, changed(change, ends))
         }
-        AppendCheck::Commits { from: was, to: is } => {
-            let values = if is > was { format!("{was} → {is}") } else { tr!("it stays {is}") };
-            (t!("How far does it commit?"), values, String::new())
+        AppendCheck::Commits { from, to } => {
+            let values = if to > from {
+                tr!("It learns that entries up to {to} are committed.")
+            } else {
+                tr!("It learns of no new commit.")
+            };
+            ("", values, String::new())
         }
+    }
+}
+
+/// Whether a line would say nothing: a step that is not reached, or a line about the entries of a heartbeat, which has
+/// none. Such a line never decides.
+pub(super) fn is_hidden(check: AppendCheck, sign: Sign) -> bool {
+    let is_idle = |change: LogChange| change.is_heartbeat && change.removed.is_none();
+    match check {
+        AppendCheck::Previous { .. } => false,
+        AppendCheck::Keeps(change) => is_idle(change),
+        AppendCheck::Appends(change) => is_idle(change) || sign == Sign::NotReached,
+        AppendCheck::Commits { .. } => sign == Sign::NotReached,
     }
 }
 
@@ -61,8 +76,8 @@ fn changed(change: LogChange, (leader, follower): Ends) -> String {
     let added = change.added.map(range);
     if let Some(removed) = change.removed.map(range) {
         match added {
-            Some(new) => tr!("{follower} removes its {removed}, and takes {new} of {leader}."),
-            None => full_stop(&tr!("{node} removes {entries}", node = follower, entries = removed)),
+            Some(new) => tr!("{follower} replaces its {removed} with the leader’s {new}."),
+            None => tr!("{follower} removes its {removed}."),
         }
     } else if let Some(new) = added {
         tr!("{follower} accepts {new} from {leader}.")
@@ -76,7 +91,7 @@ fn changed(change: LogChange, (leader, follower): Ends) -> String {
 fn differs(ours: EntryId, theirs: EntryId) -> String {
     let EntryId { index, term: own_term } = ours;
     let other_term = theirs.term;
-    tr!("its entry {index} is t{own_term}, not t{other_term}")
+    tr!("Its entry {index} is from term {own_term}, not from term {other_term}.")
 }
 
 fn range((first, last): (Index, Index)) -> String {

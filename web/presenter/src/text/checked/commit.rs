@@ -1,81 +1,89 @@
 //! The lines of the reply to an AppendEntries.
 
-use super::{Ends, Words};
+use mini_raft_core::raft::{EntryId, Index};
+
+use super::{Ends, Words, confirmations, present_role, share};
 use crate::analysis::checked::{Acknowledgement, CommitCheck, Hint, Sign, Standing};
-use crate::text::labels::full_stop;
-use crate::text::{self, entry, sentences, tally};
+use crate::text::{entry, sentences, tally};
 use crate::{t, tr};
 
-/// Returns the question of a leader's check, the values that it has compared, and the outcome if this check decides.
-pub(super) fn words(check: &CommitCheck, sign: Sign, ends @ (follower, leader): Ends) -> Words {
+/// Returns the question of a leader's check, its answer, and the outcome if this check decides.
+pub(super) fn words(
+    check: &CommitCheck,
+    sign: Sign,
+    ends @ (follower, leader): Ends,
+    servers: usize,
+) -> Words {
     match check {
         CommitCheck::Leads(role) => (
-            t!("Does it lead?"),
-            tr!("it is {role}", role = text::role(*role)),
+            t!("Is it still the leader?"),
+            present_role(*role, sign),
             tr!("{leader} does not lead, so the answer of {follower} changes nothing."),
         ),
         CommitCheck::Accepted(news) => accepted(*news, ends),
         CommitCheck::NewOnMajority { copies, was } => {
             let index = copies.entry.index;
             let values = match was {
-                Standing::Committed => tr!("entry {index} is committed already"),
-                Standing::OnMajority => tr!("a majority had entry {index} before"),
-                // Translators: {voters} is a count such as "2 of 5 voters".
+                Standing::Committed => tr!("Entry {index} is committed already."),
+                Standing::OnMajority => tr!("A majority had entry {index} before."),
                 Standing::OnMinority => {
-                    tr!("entry {index} on {voters}", voters = tally::share(&copies.counts))
+                    tr!("Entry {index} is confirmed by {share}.", share = share(&copies.counts, servers))
                 }
             };
-            (
-                t!("New on a majority?"),
-                values,
-                full_stop(&tr!("{leader} learns that {follower} has its log up to entry {index}")),
-            )
+            let outcome =
+                tr!("{leader} learns that the log of {follower} matches its own up to entry {index}.");
+            (t!("Does this complete a majority?"), values, outcome)
         }
-        CommitCheck::OwnTerm { copies, term } => {
+        CommitCheck::OwnTerm { copies, term: own_term } => {
             let words = copies.as_ref().map(|copies| {
-                let relation = if copies.entry.term == *term { '=' } else { '≠' };
+                let EntryId { index, term } = copies.entry;
+                let values = if term == *own_term {
+                    tr!("Entry {index} is from term {term}, which it leads.")
+                } else {
+                    tr!("Entry {index} is from term {term}, but it leads term {own_term}.")
+                };
                 let outcome = if sign == Sign::Fails { entry::not_counted } else { entry::counted };
-                (format!("t{} {relation} t{term}", copies.entry.term), outcome(leader, copies))
+                (values, outcome(leader, copies))
             });
             let (values, outcome) = words.unwrap_or_default();
-            (t!("Is that entry of its own term?"), values, outcome)
+            (t!("Is that entry from its own term?"), values, outcome)
         }
         CommitCheck::Read(counts) => {
             let counted = tr!("{leader} counts the answer of {follower} for the read.");
             let result =
                 if sign == Sign::Fails { tally::lack(counts) } else { tr!("It answers the read now.") };
-            (
-                t!("Has a majority confirmed that it leads?"),
-                tally::share(counts),
-                sentences([counted, result]),
-            )
+            let (question, values) = confirmations(counts, servers);
+            (question, values, sentences([counted, result]))
         }
     }
 }
 
-/// Returns the words for the check whether the follower has accepted more of the log.
+/// Returns the words for the check whether the follower has confirmed more of the log.
 fn accepted(news: Acknowledgement, (follower, leader): Ends) -> Words {
     let values = match news {
-        Acknowledgement::More { from, to } => format!("match_index {from} → {to}"),
-        Acknowledgement::Refused { from, to, .. } => tr!("no, next_index {from} → {to}"),
-        Acknowledgement::Known(match_index) => tr!("it knew of index {match_index} already"),
-        Acknowledgement::OutdatedRefusal => tr!("it refuses an earlier message"),
+        Acknowledgement::More { to } => tr!("{follower} now confirms the log up to entry {to}."),
+        Acknowledgement::Refused { from, to, .. } => {
+            tr!("{follower} refused, so next_index falls from {from} to {to}.")
+        }
+        Acknowledgement::Known(Index::ZERO) => tr!("{follower} confirms no entry."),
+        Acknowledgement::Known(index) => tr!("It knew already that {follower} has entry {index}."),
+        Acknowledgement::OutdatedRefusal => tr!("{follower} refused, but next_index does not fall."),
     };
     let outcome = match news {
         Acknowledgement::Refused { to, hint, .. } => match hint {
-            None => tr!("{follower} has refused, so {leader} steps back to entry {to}."),
+            None => tr!("{follower} has refused, so {leader} tries again from entry {to}."),
             Some(Hint::Shorter) => {
-                tr!("The log of {follower} is shorter, so {leader} jumps back to entry {to}.")
+                tr!("The log of {follower} is shorter, so {leader} tries again from entry {to}.")
             }
             Some(Hint::SharedTerm(term)) => tr!(
-                "{follower} also has entries of term {term}, so {leader} jumps back to entry {to}, just after its \
-                 own."
+                "Both have entries of term {term}. {leader} tries again from entry {to}, just after its last one of \
+                 that term."
             ),
             Some(Hint::ForeignTerm(term)) => tr!(
-                "{leader} has no entry of term {term}, so it skips that term of {follower}, back to entry {to}."
+                "{leader} has no entry of term {term}, so it skips that whole term, and tries again from entry {to}."
             ),
         },
         _ => tr!("{leader} learns only that {follower} still answers."),
     };
-    (t!("Is more accepted?"), values, outcome)
+    (t!("Are more entries confirmed?"), values, outcome)
 }

@@ -1,15 +1,14 @@
 //! The lines of the messages that serve clients.
 
-use mini_raft_core::raft::{RoleName, Term};
+use mini_raft_core::raft::{Index, RoleName, Term};
 use mini_raft_core::sim::event::ClientAnswer;
 
-use super::{Ends, Words, relation};
-use crate::analysis::checked::{RequestCheck, Sign};
-use crate::text::labels::full_stop;
+use super::{Ends, Words, compared_terms, confirmations};
+use crate::analysis::checked::{RequestCheck, Sign, Terms};
 use crate::{t, text, tr};
 
-/// Returns the question of a check, the values that the receiver has compared, and the outcome if this check decides.
-pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words {
+/// Returns the question of a check, its answer, and the outcome if this check decides.
+pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends, servers: usize) -> Words {
     // The sentences name the receiver by what it is: a server for a request, and a client for an answer.
     let server = to;
     let client = to;
@@ -22,31 +21,37 @@ pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words
                 }
                 None => tr!("{server} does not lead, and refuses the request."),
             };
-            (t!("Does it lead?"), state(role, term), outcome)
+            (t!("Is it the leader?"), state(role, term), outcome)
         }
         RequestCheck::KnowsLeader { role, term, asked } => {
             let (values, outcome) = match asked {
-                Some(leader) => (
-                    tr!("it follows {leader}"),
-                    full_stop(&tr!("{node} asks {leader} from which index it may read", node = server)),
-                ),
+                Some(leader) => {
+                    (tr!("It follows {leader}."), text::message::asks_for_read_index(server, leader))
+                }
                 None => (state(role, term), tr!("{server} knows no leader, and refuses the read.")),
             };
             (t!("Does it lead, or know who does?"), values, outcome)
         }
         RequestCheck::LeadsForFollower { role, term } => (
-            t!("Does it lead?"),
+            t!("Is it the leader?"),
             state(role, term),
-            tr!("{to} does not lead, and gives {from} no index to read at."),
+            tr!("{to} does not lead, so it cannot help {from} with the read."),
         ),
         RequestCheck::TermOfQuestion { theirs, ours } => (
             t!("Is the term new enough?"),
-            format!("{theirs} {} {ours}", relation(theirs, ours)),
-            tr!("{receiver} ignores this message of term {theirs}: it is in term {ours}.", receiver = to),
+            compared_terms(Terms { theirs, ours, is_adopted: false, lost_role: None }, to),
+            tr!(
+                "{receiver} is in term {ours}, so it ignores this message from term {theirs}.",
+                receiver = to
+            ),
         ),
         RequestCheck::CommittedInOwnTerm(index) => (
-            t!("Has it committed in its own term?"),
-            tr!("its commit index is {index}"),
+            t!("Has it committed an entry of its own term?"),
+            if sign == Sign::Holds {
+                tr!("It has committed entry {index}.")
+            } else {
+                tr!("Its first one is not committed yet.")
+            },
             tr!("{server} lets the read wait until it has committed an entry of its term."),
         ),
         RequestCheck::Confirmed(ref counts) => {
@@ -55,15 +60,19 @@ pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words
             } else {
                 tr!("{node} answers the read at once.", node = server)
             };
-            (t!("Has a majority confirmed that it leads?"), text::tally::share(counts), outcome)
+            let (question, values) = confirmations(counts, servers);
+            (question, values, outcome)
         }
         RequestCheck::IsReadOpen => {
             let outcome = tr!("{to} has ended that read, so it ignores the answer of {from}.");
-            (t!("Is the read still open?"), String::new(), outcome)
+            (t!("Is the read still waiting?"), String::new(), outcome)
         }
         RequestCheck::GetsIndex(index) => (
-            t!("Does it get an index to read at?"),
-            index.map_or(tr!("none"), |index| tr!("index {index}")),
+            t!("Does the leader name an entry?"),
+            match index {
+                Some(index) => tr!("The read must include entry {index}."),
+                None => tr!("{from} is not the leader."),
+            },
             tr!("{from} does not lead, so {to} gives up the read."),
         ),
         RequestCheck::HasApplied { index, applied } => {
@@ -72,22 +81,23 @@ pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words
             } else {
                 tr!("{to} has applied entry {index}, and answers the read itself.")
             };
-            (
-                t!("Has it applied that entry?"),
-                format!("{applied} {} {index}", relation(applied, index)),
-                outcome,
-            )
+            let values = if applied == Index::ZERO {
+                tr!("It has applied nothing yet.")
+            } else {
+                tr!("It has applied up to entry {applied}.")
+            };
+            (t!("Has it applied that entry?"), values, outcome)
         }
         RequestCheck::IsOpen(request) => (
-            t!("Does it still wait for this answer?"),
-            if fails { tr!("request {request} has ended") } else { tr!("request {request} is open") },
-            tr!("The client {client} ignores this answer: that request has ended."),
+            t!("Is it still waiting for this answer?"),
+            if fails { tr!("Request {request} has ended.") } else { String::new() },
+            tr!("The client {client} ignores this answer, because that request has ended."),
         ),
         RequestCheck::IsDone { ref answer, ref end, ref next } => {
             let values = match answer {
-                ClientAnswer::Done { index, .. } => tr!("at index {index}"),
-                ClientAnswer::NotLeader { .. } => tr!("{node} does not lead", node = from),
-                ClientAnswer::Unknown => tr!("{from} cannot tell"),
+                ClientAnswer::Done { index, .. } => tr!("{from} did it, at index {index} of the log."),
+                ClientAnswer::NotLeader { .. } => tr!("{from} is not the leader."),
+                ClientAnswer::Unknown => tr!("{from} cannot tell."),
             };
             let outcome = match (end, next) {
                 (Some(end), _) => text::capital(text::event(end)),
@@ -96,11 +106,15 @@ pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends) -> Words
                     tr!("The client {client} gets no result from {from}. Its request stays open.")
                 }
             };
-            (t!("Is the request carried out?"), values, outcome)
+            (t!("Was the request carried out?"), values, outcome)
         }
     }
 }
 
 fn state(role: RoleName, term: Term) -> String {
-    tr!("it is {role} in term {term}", role = text::role(role))
+    if role == RoleName::Leader {
+        tr!("It leads term {term}.")
+    } else {
+        tr!("It is {role} in term {term}.", role = text::role(role))
+    }
 }

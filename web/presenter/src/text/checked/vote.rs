@@ -1,16 +1,16 @@
 //! The lines of a RequestVote and of its reply.
 
-use mini_raft_core::raft::{EntryId, RoleName, VoteRefusal};
+use mini_raft_core::raft::{EntryId, Index, RoleName, VoteRefusal};
 
-use super::{Ends, Words, relation};
+use super::{Ends, Words, present_role, share};
 use crate::analysis::checked::{Ballot, Sign, VoteCheck};
 use crate::analysis::tally::total;
 use crate::text::labels::full_stop;
 use crate::text::{self, tally, vote};
-use crate::{t, tr};
+use crate::{t, tr, trn};
 
-/// Returns the question of a check, the values that the receiver has compared, and the outcome if this check decides.
-pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> Words {
+/// Returns the question of a check, its answer, and the outcome if this check decides.
+pub(super) fn words(check: &VoteCheck, sign: Sign, ends @ (sender, receiver): Ends, servers: usize) -> Words {
     // A request goes from the candidate to the voter, and its reply goes back. The two checks of a request that are
     // not listed here do not use these names.
     let is_request = matches!(check, VoteCheck::MayVote { .. } | VoteCheck::UpToDate { .. });
@@ -18,54 +18,68 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> 
     match *check {
         VoteCheck::KeepsLease => (
             t!("Has the lease run out?"),
-            tr!("a leader may still rely on it"),
-            tr!("{receiver} ignores {sender}: while a lease may last, it votes for nobody."),
+            tr!("A leader may still rely on it."),
+            tr!("A leader’s lease may still last, so {receiver} ignores {sender}."),
         ),
         VoteCheck::LeaderIsSilent { voter, leader } => {
             let values = match leader {
-                Some(leader) if leader == voter => tr!("it is the leader itself"),
-                Some(leader) => tr!("it has just heard from {leader}"),
-                None => tr!("it knows of no active leader"),
+                Some(leader) if leader == voter => tr!("It is the leader itself."),
+                Some(leader) => tr!("It has just heard from {leader}."),
+                None => tr!("It hears from none."),
             };
             let outcome =
-                tr!("{receiver} refuses {sender} and keeps its term: it sees no need for a new leader.");
-            (t!("Is the leader gone?"), values, outcome)
+                tr!("{receiver} sees no need for a new leader, so it refuses {sender} and keeps its term.");
+            (t!("Is it without a leader?"), values, outcome)
         }
         VoteCheck::MayVote { voter, term, vote, refusal } => {
             let values = if refusal == Some(VoteRefusal::LostDisk) {
-                tr!("it lost its disk, and cannot know")
+                tr!("It lost its disk, and may have voted.")
             } else {
                 match vote {
-                    Some(vote) if vote == voter => tr!("it voted for itself"),
-                    Some(vote) => tr!("it voted for {vote}"),
-                    None => tr!("no vote in term {term} yet"),
+                    Some(vote) if vote == voter => tr!("It has voted for itself in term {term}."),
+                    Some(vote) if sign == Sign::Holds => {
+                        tr!("It has voted for {vote}, and may say so again.")
+                    }
+                    Some(vote) => tr!("It has voted for {vote} in term {term}."),
+                    None => tr!("It has not voted in term {term}."),
                 }
             };
-            let outcome = refusal.map(|why| match why {
-                VoteRefusal::AlreadyVoted { voted_for } if voted_for == voter => {
-                    tr!("{voter} refuses {candidate}: it has already voted for itself in term {term}.")
+            let outcome = match refusal {
+                Some(VoteRefusal::AlreadyVoted { voted_for }) if voted_for == voter => {
+                    tr!("{voter} has already voted for itself in term {term}, so it refuses {candidate}.")
                 }
-                VoteRefusal::AlreadyVoted { voted_for } => {
-                    tr!("{voter} refuses {candidate}: it has already voted for {voted_for} in term {term}.")
+                Some(VoteRefusal::AlreadyVoted { voted_for }) => {
+                    tr!(
+                        "{voter} has already voted for {voted_for} in term {term}, so it refuses {candidate}."
+                    )
                 }
-                _ => vote::refused(voter, &why),
-            });
-            (t!("May it still give its vote?"), values, outcome.unwrap_or_default())
+                Some(VoteRefusal::LostDisk) => {
+                    tr!("{voter} lost its disk and may have voted, so it refuses {candidate}.")
+                }
+                // Another line decides.
+                _ => String::new(),
+            };
+            (t!("Is its vote free for this candidate?"), values, outcome)
         }
         VoteCheck::UpToDate { terms, theirs, ours } => {
             let term = terms.theirs;
             let outcome = match (sign, terms.lost_role) {
                 (Sign::Fails, Some(RoleName::Leader)) => tr!(
-                    "{voter} steps down for term {term}, but refuses {candidate}: its own log is more up-to-date."
+                    "{voter} steps down for term {term}. It has a more up-to-date log, so it refuses {candidate}."
                 ),
-                (Sign::Fails, _) => tr!("{voter} refuses {candidate}: its own log is more up-to-date."),
+                (Sign::Fails, _) => tr!("{voter} has a more up-to-date log, so it refuses {candidate}."),
                 _ => full_stop(&vote::answer(voter, candidate, term, vote::Answer::YES)),
             };
-            (t!("Is the log up-to-date enough?"), compared_logs(theirs, ours), outcome)
+            (t!("Is the log up-to-date enough?"), compared_logs(theirs, ours, ends), outcome)
         }
+        VoteCheck::IsCandidate(RoleName::Leader) => (
+            t!("Is it still a candidate?"),
+            tr!("It has won already."),
+            tr!("{candidate} has won already, so the answer of {voter} changes nothing."),
+        ),
         VoteCheck::IsCandidate(role) => (
             t!("Is it still a candidate?"),
-            tr!("it is {role}", role = text::role(role)),
+            present_role(role, sign),
             tr!("{candidate} is no longer a candidate, so the answer of {voter} changes nothing."),
         ),
         VoteCheck::IsNew(ballot) => {
@@ -74,10 +88,12 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> 
                 Ballot::Refused => full_stop(&vote::received(candidate, voter, vote::Answer::NO)),
                 Ballot::Repeated => tr!("{candidate} counts the vote of {voter} only once."),
                 Ballot::Outdated(asked_in) => {
-                    tr!("{candidate} ignores {voter}: this answers its earlier request, of term {asked_in}.")
+                    tr!(
+                        "{voter} answers an old request, for term {asked_in}, so {candidate} ignores the answer."
+                    )
                 }
             };
-            (t!("Is it a new vote?"), ballot_values(ballot, voter), outcome)
+            (t!("Does this bring a new vote?"), ballot_values(ballot, voter), outcome)
         }
         VoteCheck::Majority { term, ref counts } => {
             let outcome = match sign {
@@ -87,25 +103,41 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, (sender, receiver): Ends) -> 
                 ]),
                 _ => tally::won(candidate, term, total(counts)),
             };
-            (t!("Is that a majority?"), tally::share(counts), outcome)
+            let values = tr!("It has the votes of {share}.", share = share(counts, servers));
+            (t!("Does this complete a majority?"), values, outcome)
         }
     }
 }
 
-pub(super) fn compared_logs(theirs: EntryId, ours: EntryId) -> String {
-    let sign = relation(theirs, ours);
-    if theirs.term == ours.term {
-        tr!("same last term, length {theirs} {sign} {ours}", theirs = theirs.index, ours = ours.index)
+/// Compares the last entries of the candidate's log, `theirs`, and of the voter's.
+pub(super) fn compared_logs(theirs: EntryId, ours: EntryId, (candidate, voter): Ends) -> String {
+    let EntryId { index, term } = theirs;
+    if theirs == ours && index == Index::ZERO {
+        tr!("Both logs are empty.")
+    } else if theirs == ours {
+        tr!("Both logs end with entry {index} of term {term}.")
+    } else if index == Index::ZERO {
+        tr!("{one}’s log is empty, and {other}’s is not.", one = candidate, other = voter)
+    } else if ours.index == Index::ZERO {
+        tr!("{one}’s log is empty, and {other}’s is not.", one = voter, other = candidate)
+    } else if term == ours.term {
+        let length = index.0;
+        trn!(
+            "Both end in term {term}. {candidate} has 1 entry, {voter} has {own}.",
+            "Both end in term {term}. {candidate} has {length} entries, {voter} has {own}.",
+            length,
+            own = ours.index
+        )
     } else {
-        tr!("last term {theirs} {sign} {ours}", theirs = theirs.term, ours = ours.term)
+        tr!("{candidate}’s log ends in term {term}, {voter}’s in term {own_term}.", own_term = ours.term)
     }
 }
 
 pub(super) fn ballot_values(ballot: Ballot, voter: &str) -> String {
     match ballot {
-        Ballot::Counted => tr!("{voter} says yes"),
-        Ballot::Refused => tr!("{voter} says no"),
-        Ballot::Repeated => tr!("{voter} is counted already"),
-        Ballot::Outdated(asked_in) => tr!("{voter} answers its request of term {asked_in}"),
+        Ballot::Counted => tr!("{voter} says yes."),
+        Ballot::Refused => tr!("{voter} says no."),
+        Ballot::Repeated => tr!("{voter} is counted already."),
+        Ballot::Outdated(asked_in) => tr!("{voter} answers an old request, for term {asked_in}."),
     }
 }

@@ -10,7 +10,7 @@ use crate::session::PageSession;
 use crate::text::checked::{Checklist, checklist};
 use crate::{text, tr};
 
-/// What happens if a message arrives now.
+/// What happens if a message arrives now, or what has happened at its arrival.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Forecast {
     Checks(Checklist),
@@ -32,7 +32,7 @@ pub fn message_details(session: &PageSession) -> Option<MessageDetails> {
     Some(MessageDetails {
         fields: main_fields(&flight.payload),
         forecast: forecast(session),
-        summary: text::message(&flight.payload, session.analysis().answer_in_flight(flight)),
+        summary: text::message(&flight.from, &flight.payload, session.analysis().answer_in_flight(flight)),
     })
 }
 
@@ -44,10 +44,13 @@ pub(super) fn forecast(session: &PageSession) -> Option<Forecast> {
     }
     // The link may have been healed since.
     if let Some((_, DropReason::Cut)) = flight.lost {
-        return Some(Forecast::Unread(tr!("It will not arrive: its link was cut.")));
+        return Some(Forecast::Unread(tr!("It will not arrive, because its link was cut.")));
     }
     if let Some((_, why)) = flight.lost {
-        return Some(Forecast::Unread(tr!("It will not arrive: {reason}.", reason = text::drop_reason(why))));
+        return Some(Forecast::Unread(tr!(
+            "It will not arrive ({reason}).",
+            reason = text::drop_reason(why)
+        )));
     }
     let world = session.world();
     let Endpoint::Node(receiver) = flight.to else { return None };

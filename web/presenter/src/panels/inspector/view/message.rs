@@ -1,18 +1,17 @@
-//! The inspector of a message: all its fields, with the names from the paper, and why it was sent.
+//! The inspector of a message: what it says, why it was sent, and all its fields.
 
 use mini_raft_core::raft::Term;
 use mini_raft_core::sim::{Event, EventKind, Flight, NetworkPayload, World};
-use mini_raft_core::time::Micros;
 
 use super::message_fields::message_fields;
-use super::{FieldView, InspectorView, Past, Section, Why};
+use super::{FieldView, Forecast, InspectorView, Past, Section, Why};
 use crate::analysis::Analysis;
 use crate::analysis::waiting::append_answer;
-use crate::history::causes::cause_of;
+use crate::history::causes::chain;
 use crate::history::related_events::sending;
 use crate::msg::Selection;
 use crate::text;
-use crate::text::labels::endpoint;
+use crate::text::labels::{endpoint, full_stop};
 
 /// Returns the view of a message that is in flight or has ended recently, or `None` for any other.
 pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> {
@@ -26,8 +25,8 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
                 EventKind::Deliver { from, to, payload, .. } => {
                     (from, to, payload, format!("arrived at {at}"))
                 }
-                EventKind::Drop { from, to, payload, .. } => {
-                    (from, to, payload, format!("lost at {at}: {}", text::event(end)))
+                EventKind::Drop { from, to, payload, why, .. } => {
+                    (from, to, payload, format!("gone since {at} ({})", text::drop_reason(*why)))
                 }
                 _ => return None,
             }
@@ -39,6 +38,7 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
     }
     way.push(FieldView::new("now", state));
     let meaning = sent.and_then(|event| append_answer(payload, event.seq, past.events.iter()));
+    let summary = text::message(from, payload, meaning);
     let term = term_of(payload);
     let fields = message_fields(payload)
         .into_iter()
@@ -51,33 +51,25 @@ pub(super) fn view(world: &World, past: Past, id: u64) -> Option<InspectorView> 
         heading: text::message_name(payload),
         term,
         why: Some(Why {
-            question: text::message(payload, meaning),
-            answer: sent.and_then(|event| reason(past, event)).unwrap_or_default(),
-            rule: None,
+            label: "Why it was sent",
+            answer: sent.and_then(|event| reason(past, event, &summary)).unwrap_or_default(),
+            question: summary,
             event: sent.map(|event| event.seq),
             ..Why::default()
         }),
-        sections: vec![
-            Section::new("Fields", "in the paper's words", fields),
-            Section::new("On its way", "", way),
-        ],
+        sections: vec![Section::new("Fields", "", fields), Section::new("On its way", "", way)],
         ..InspectorView::default()
     })
 }
 
 /// Returns what the receiver has checked, if a message or its arrival is selected.
-pub(super) fn checks_section(analysis: Analysis, past: Past, selection: Selection) -> Option<Section> {
+pub(super) fn past_checks(analysis: Analysis, past: Past, selection: Selection) -> Option<Forecast> {
     let id = match selection {
         Selection::Message(id) => id,
         Selection::Event(seq) if let EventKind::Deliver { message, .. } = past.event(seq)?.kind => message,
         _ => return None,
     };
-    let lines = text::checked::checklist(analysis.receiver_checks(id)?).lines.into_iter();
-    let fields = lines.map(|line| {
-        let [_, symbol, _] = line.sign.words();
-        FieldView::new(line.rule, format!("{symbol} {}", line.values))
-    });
-    Some(Section::new("What the receiver checked", "", fields.collect()))
+    Some(Forecast::Checks(text::checked::checklist(analysis.receiver_checks(id)?)))
 }
 
 /// Says where a message in flight is.
@@ -93,15 +85,18 @@ fn state_of(flight: &Flight) -> String {
     }
 }
 
-/// Explains why the message was sent.
-fn reason(past: Past, sent: &Event) -> Option<String> {
-    let cause = cause_of(past, sent)?;
-    let ago = sent.at - cause.at;
-    let cause = text::event(cause);
-    Some(match ago {
-        Micros::ZERO => format!("It was sent because of this: {cause}"),
-        _ => format!("It was sent because of this ({} before): {cause}", text::span(ago)),
-    })
+/// Explains why the message was sent, without repeating its `summary`.
+fn reason(past: Past, sent: &Event, summary: &str) -> Option<String> {
+    // A message waits for the disk, but the reason is what made its sender write.
+    let cause = chain(past, sent).events.into_iter().skip(1).find(|cause| {
+        !matches!(cause.kind, EventKind::Vote { .. } | EventKind::Append { .. } | EventKind::Sync { .. })
+    })?;
+    let brief = full_stop(&text::brief_event(cause));
+    if brief != summary {
+        return Some(brief);
+    }
+    let whole = text::event(cause);
+    Some(whole.strip_prefix(summary).unwrap_or(&whole).trim_start().to_owned())
 }
 
 fn term_of(payload: &NetworkPayload) -> Option<u64> {

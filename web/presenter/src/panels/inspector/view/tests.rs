@@ -194,7 +194,8 @@ fn a_message_is_described_in_flight_and_afterwards() {
     assert_eq!(value(&under_way, "Fields", "prev_log_index").as_deref(), Some("1"));
     assert_eq!(value(&under_way, "Fields", "entries[]").as_deref(), Some("2 · term 1 · city = Oslo"));
     assert!(value(&under_way, "On its way", "now").is_some_and(|now| now.starts_with("arrives at")));
-    assert!(answer(&under_way).contains("It was sent because of this"), "{}", answer(&under_way));
+    assert!(answer(&under_way).contains("entry 2"), "{}", answer(&under_way));
+    assert_eq!(under_way.related, [], "the cause stands only once");
     sample.run_for(60);
     let arrived = inspect(&sample, Selection::Message(id));
     assert_eq!(arrived.sections[0], under_way.sections[0]);

@@ -1,7 +1,7 @@
 //! The same reading of Figure 2 in runs that play by themselves, with batches, PreVote, CheckQuorum and leases.
 
 use mini_raft_core::kv::ClientId;
-use mini_raft_core::raft::{RequestVote, VoteReply};
+use mini_raft_core::raft::{Fact, RequestVote, VoteReply};
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::Setup;
 use mini_raft_sweep::{is_sample, sampled};
@@ -49,32 +49,37 @@ impl State {
             Body::PreVote(request)
                 if !config.check_quorum && message.term.0 > self.term && leader.is_some() =>
             {
-                lines.add(true, compared(request.campaign_term.0, self.term));
+                lines.add(true, self.proposal(message, request));
                 lines.add(true, format!("{} {} {}", message.from.0, message.term, message.to.0));
                 self.follow(message.term.0);
-                let (is_up_to_date, logs) = self.compare_log(request.last_log);
+                let (is_up_to_date, logs) = self.compare_log(message, request.last_log);
                 lines.add(is_up_to_date, logs);
             }
-            Body::PreVote(request) => self.pre_vote(request, leader, &mut lines),
+            Body::PreVote(request) => self.pre_vote(message, request, leader, &mut lines),
             Body::PreVoteReply(reply) => self.count_pre_vote(message, reply, &mut lines),
             _ => return self.receive(message, SERVERS, SERVERS).expect("Figure 2 has all other messages"),
         }
         lines
     }
 
-    fn pre_vote(&self, request: &RequestVote, leader: Option<String>, lines: &mut Lines) {
+    /// Returns the numbers in the line about the term that a pre-candidate proposes.
+    fn proposal(&self, message: &Message, request: &RequestVote) -> String {
+        format!("{} {} {} {}", message.from.0, request.campaign_term, message.to.0, self.term)
+    }
+
+    fn pre_vote(&self, message: &Message, request: &RequestVote, leader: Option<String>, lines: &mut Lines) {
         let term = request.campaign_term.0;
-        if lines.add(term > self.term, compared(term, self.term))
+        if lines.add(term > self.term, self.proposal(message, request))
             && lines.add(leader.is_none(), leader.unwrap_or_default())
         {
-            let (is_up_to_date, logs) = self.compare_log(request.last_log);
+            let (is_up_to_date, logs) = self.compare_log(message, request.last_log);
             lines.add(is_up_to_date, logs);
         }
     }
 
     fn count_pre_vote(&mut self, message: &Message, reply: &VoteReply, lines: &mut Lines) {
         let term = message.term.0;
-        if !reply.vote_granted && !lines.add(term == self.term, compared(term, self.term)) {
+        if !reply.vote_granted && !lines.add(term == self.term, compared_terms(message, self.term)) {
             if term > self.term {
                 self.follow(term);
             }
@@ -135,7 +140,26 @@ fn check_delivery(before: &World, after: &World, message: &Message, contact: &mu
     let shown = checklist(ReceiverChecks::of(&delivery).unwrap_or_else(|| panic!("{:?}", delivery.facts)));
     expected.assert_shown(&shown);
     assert!(!shown.outcome.is_empty(), "{shown:?}");
+    assert_red_means_wrong(&delivery, &shown);
     shown
+}
+
+/// Asserts that a refusal is red, and that an answer which says yes in the receiver's term is not.
+fn assert_red_means_wrong(Delivery { message, before, facts, .. }: &Delivery, shown: &Checklist) {
+    let is_red = shown.lines.iter().any(|line| line.sign == Sign::Fails && !line.is_harmless);
+    let refuses =
+        facts.iter().any(|fact| matches!(fact, Fact::VoteRefused { .. } | Fact::AppendRefused { .. }));
+    let has_old_entry = facts.iter().any(|fact| matches!(fact, Fact::OldTermNotCounted { .. }));
+    let says_yes = match &message.body {
+        Body::AppendEntriesReply(reply) => matches!(reply.outcome, AppendOutcome::Success { .. }),
+        Body::RequestVoteReply(reply) => reply.vote_granted,
+        _ => false,
+    };
+    if refuses {
+        assert!(is_red, "{shown:?}");
+    } else if says_yes && message.term == before.current_term() && !has_old_entry {
+        assert!(!is_red, "{shown:?}");
+    }
 }
 
 #[test]
@@ -177,20 +201,20 @@ fn the_lines_are_true_with_batches_pre_votes_check_quorum_and_leases() {
     }
     for decision in [
         "request-vote: ✕ Has the lease run out?",
-        "request-vote: ✕ Is the leader gone?",
+        "request-vote: ✕ Is it without a leader?",
         "pre-vote: ✕ Has the lease run out?",
-        "pre-vote: ✕ Is it about a later term?",
-        "pre-vote: ✕ Is the leader gone?",
+        "pre-vote: ✕ Is the proposed term new to it?",
+        "pre-vote: ✕ Is it without a leader?",
         "pre-vote: ✕ Is the log up-to-date enough?",
         "pre-vote: ✓ Is the log up-to-date enough?",
-        "pre-vote-reply: ✕ Is it the same term?",
+        "pre-vote-reply: ✕ Are the terms the same?",
         "pre-vote-reply: ✕ Is it still asking for pre-votes?",
-        "pre-vote-reply: ✕ Is it a new pre-vote?",
-        "pre-vote-reply: ✕ Is that a majority?",
-        "pre-vote-reply: ✓ Is that a majority?",
-        "batch: ✕ Same entry before?",
+        "pre-vote-reply: ✕ Does this bring a new pre-vote?",
+        "pre-vote-reply: ✕ Does this complete a majority?",
+        "pre-vote-reply: ✓ Does this complete a majority?",
+        "batch: ✕ Does it have the previous entry?",
         "batch: ✕ Can it keep its entries?",
-        "batch: ✓ What does it append?",
+        "batch: → ",
     ] {
         assert!(seen.contains(decision), "{decision} is not in {seen:#?}");
     }
@@ -209,5 +233,5 @@ fn the_lines_say_that_a_deposed_leader_steps_down_for_a_pre_vote() {
     let delivery = Delivery::of(run.world(), run.now(), &message).expect("the receiver runs");
     let shown = checklist(ReceiverChecks::of(&delivery).expect("a pre-vote has checks"));
     assert!(shown.lines.iter().all(|line| line.sign == Sign::Holds), "{shown:?}");
-    assert_eq!(shown.lines[1].values, format!("node-3 is in term {}, so node-0 steps down", last_log.term));
+    assert_eq!(shown.lines[1].values, format!("node-3 is in term {}, so node-0 steps down.", last_log.term));
 }

@@ -217,7 +217,7 @@ fn a_lesson_explains_only_what_is_selected_and_names_no_fields() {
             .map(|selection| inspect(&sample, selection).for_lesson(sample.analysis(), parts));
     assert_eq!(nothing.why, None);
     assert!(node.state.is_empty() && message.sections.is_empty());
-    assert_eq!(answer(&message), text::message(&flight.payload, None));
+    assert_eq!(answer(&message), text::message(&flight.from, &flight.payload, None));
 }
 
 #[test]
