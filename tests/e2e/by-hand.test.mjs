@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
-import { assertSafe, becomes, chooseScenario, frame, paused, switchView, useTool } from "./page-actions.mjs";
+import { assertSafe, becomes, chooseScenario, frame, isInSight, paused, switchView, useTool } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 const PROJECTOR = { fragment: "#projector", viewport: { width: 1280, height: 720 }, reducedMotion: "reduce" };
@@ -426,4 +426,36 @@ pageTest("The buttons of an embedded lesson lie apart, also in a task by hand", 
       assert.deepEqual(await student.page.evaluate(overlappingControls), [], `${width} × ${height}`);
     }
   }
+});
+
+pageTest("The longest checklists and their captions fit on a small projector", { ...PROJECTOR, viewport: { width: 1024, height: 768 } }, async ({ page }) => {
+  async function assertAllInSight(lines) {
+    await page.locator(".checked li").nth(lines - 1).waitFor();
+    await frame(page);
+    assert.equal(await page.evaluate(() => scrollY), 0);
+    for (const part of await page.locator(".checked :is(h2, li), .caption p, .log-row > .log-name").all()) {
+      assert.ok(await isInSight(part), await part.textContent());
+    }
+  }
+  const teacher = new Teacher(page);
+  await button(page, "Teach by hand").click();
+  await teacher.elect("S1");
+  await teacher.press("Add an entry to S1", server(page, "S1"), "Isolate");
+  await teacher.elect("S2");
+  await teacher.copy(2, "S3", "S4");
+  await teacher.press("Heal all");
+  await teacher.choose("S2", "Heartbeat");
+  await teacher.deliver("S2 → S1");
+  await says(page, "S1 replaces its entries 2 to 3");
+  await assertAllInSight(5);
+
+  // An answer that confirms an entry, and also counts for a read.
+  await teacher.press("Deliver all", "Add an entry to S2");
+  await page.getByLabel("Operation").selectOption("get");
+  await page.getByLabel("Ask", { exact: true }).selectOption({ label: "S2" });
+  await teacher.press("Send");
+  await teacher.deliver("c2 → S2");
+  await teacher.choose("S2", "Heartbeat");
+  await teacher.deliver("S2 → S3", "S3 → S2", "S2 → S4", "S4 → S2");
+  await assertAllInSight(6);
 });

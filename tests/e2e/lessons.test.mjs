@@ -331,6 +331,13 @@ async function assertNothingIsCut(page) {
   assert.ok(pages > 200, `only ${pages} cards`);
 }
 
+pageTest("The last card of a lesson links to its section of the paper", { fragment: "#lesson=7", viewport: LAPTOP }, async ({ page }) => {
+  await page.locator(".lesson-step").last().click();
+  const link = card(page).getByRole("link", { name: "§5.4.2 and Figure 8" });
+  assert.equal(await link.getAttribute("href"), "https://raft.github.io/raft.pdf#page=8");
+  assert.deepEqual(await accessibilityFindings(page), []);
+});
+
 const WALK = { fragment: "#lesson=0", reducedMotion: "reduce", frameMs: 0 };
 
 pageTest("Nothing of any card is cut off on a laptop, and every step fits without scrolling", { ...WALK, viewport: LAPTOP }, async ({ page }) => {

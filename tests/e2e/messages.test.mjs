@@ -24,7 +24,10 @@ for (const [screen, viewport, view] of [
     await page.locator('[data-message][data-to="node-1"][aria-label*="3 entries"]').last().dispatchEvent("click");
     await page.getByRole("heading", { name: "If it arrives now, node-1 checks" }).waitFor();
     await frame(page);
-    assert.ok(await isInSight(page.getByText("Both have entry 80 of term 3.")));
+    const [term, previous] = await page.locator(".forecast li").all();
+    assert.match(await previous.textContent(), /Both have entry 80 of term 3/);
+    // A phone has room for the beginning of the list, and scrolls to the rest.
+    assert.ok(await isInSight(viewport.width > 480 ? previous : term));
     assert.equal(await page.locator('dt:has-text("prev_log_index") + dd').textContent(), "80");
 
     const rows = page.locator(".log-row");
@@ -39,6 +42,19 @@ for (const [screen, viewport, view] of [
 
     await card.getByRole("button", { name: "Close" }).click();
     await page.locator(".forecast, .must-match, .carried").first().waitFor({ state: "detached" });
+  });
+}
+
+for (const view of ["play", "laboratory"]) {
+  // The message replaces entries 2 to 55 of node-0.
+  const fragment = `#s=replicate_fast_backtrack&t=1061000&view=${view}`;
+  pageTest(`The checklist of a conflict fits on a laptop, in the view ${view}`, { viewport: LAPTOP, fragment }, async ({ page }) => {
+    await page.locator('[data-message][data-to="node-0"][aria-label*="64 entries"]').last().dispatchEvent("click");
+    await page.locator(".forecast").getByText("It removes entries 2 to 55.").waitFor();
+    await frame(page);
+    for (const part of await page.locator(".forecast :is(h2, li, p), .log-row > .log-name").all()) {
+      assert.ok(await isInSight(part), await part.textContent());
+    }
   });
 }
 

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_course::syllabus::LAST_ESSENTIAL;
 use mini_raft_presenter::msg::Unit;
+use mini_raft_presenter::panels::course::sources::PAPER;
 use mini_raft_presenter::t;
 
 use super::list::Subjects;
@@ -11,7 +12,6 @@ use crate::browser::repository;
 use crate::state::{Dialog, Refresh, use_run};
 use crate::ui::{FaqButton, Modal, Show};
 
-const PAPER: &str = "https://raft.github.io/raft.pdf";
 const LAB: &str = "https://pdos.csail.mit.edu/6.824/";
 const TOUR: &str = "core/raft/README.md";
 

@@ -24,12 +24,16 @@ pub(super) fn Verdict(answer: AnswerView) -> impl IntoView {
     }
 }
 
-/// A dot for each lesson, filled if it is done.
+/// The end of a lesson: links to its sources, and a dot for each lesson, filled if it is done.
 #[component]
 pub(super) fn Achievement(achievement: AchievementView) -> impl IntoView {
-    let AchievementView { lessons, words, is_complete } = achievement;
+    let AchievementView { lessons, words, is_complete, sources } = achievement;
+    let links = sources
+        .into_iter()
+        .map(|source| view! { <a href=source.url target="_blank" rel="noopener">{source.words}</a> });
     let dots = lessons.into_iter().map(|is_done| view! { <i class:done=is_done></i> });
     view! {
+        <p class="lesson-sources">{links.collect_view()}</p>
         <div class="achievement" data-complete=is_complete>
             <div aria-hidden="true">{dots.collect_view()}</div>
             <p>{words}</p>

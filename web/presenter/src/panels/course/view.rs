@@ -4,6 +4,7 @@ use mini_raft_core::lesson::{Lesson, Sheet};
 use mini_raft_course::progress::{LessonProgress, Series};
 use mini_raft_course::syllabus::{LAST_ESSENTIAL, Syllabus, minutes, subject};
 
+use super::sources::{SourceView, sources};
 use crate::i18n::translate;
 use crate::msg::Unit;
 use crate::session::PageSession;
@@ -136,6 +137,8 @@ pub struct AchievementView {
     pub lessons: Vec<bool>,
     pub words: String,
     pub is_complete: bool,
+    /// Where to read more about this lesson.
+    pub sources: Vec<SourceView>,
 }
 
 /// Returns `None` unless the student is at the end of a lesson of the course.
@@ -157,7 +160,8 @@ pub fn achievement_view(session: &PageSession) -> Option<AchievementView> {
     } else {
         tr!("Lessons done: {done} of {all}")
     };
-    Some(AchievementView { lessons, words, is_complete: done == all })
+    let name = session.course.syllabus.name(session.course.open()?.unit).unwrap_or_default();
+    Some(AchievementView { lessons, words, is_complete: done == all, sources: sources(&name) })
 }
 
 fn lesson_item(name: &str, lesson: &Lesson, progress: &LessonProgress, unit: Unit) -> UnitView {

@@ -1,6 +1,6 @@
 //! The lines of a PreVote and of its reply.
 
-use super::vote::{ballot_values, compared_logs};
+use super::vote::{ballot_values, compared_logs, refused_for_length};
 use super::{Ends, Words, present_role, share};
 use crate::analysis::checked::{PreVoteCheck, Sign, Terms};
 use crate::text::labels::full_stop;
@@ -33,7 +33,9 @@ pub(super) fn words(
         PreVoteCheck::UpToDate { term, theirs, ours } => (
             t!("Is the log up-to-date enough?"),
             compared_logs(theirs, ours, ends),
-            if sign == Sign::Fails {
+            if sign == Sign::Fails && theirs >= ours {
+                refused_for_length(ends)
+            } else if sign == Sign::Fails {
                 tr!("{receiver} has a more up-to-date log, so it would not vote for {sender}.")
             } else {
                 full_stop(&vote::answer(receiver, sender, term, granted))

@@ -64,6 +64,7 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, ends @ (sender, receiver): En
         VoteCheck::UpToDate { terms, theirs, ours } => {
             let term = terms.theirs;
             let outcome = match (sign, terms.lost_role) {
+                (Sign::Fails, _) if theirs >= ours => refused_for_length(ends),
                 (Sign::Fails, Some(RoleName::Leader)) => tr!(
                     "{voter} steps down for term {term}. It has a more up-to-date log, so it refuses {candidate}."
                 ),
@@ -107,6 +108,11 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, ends @ (sender, receiver): En
             (t!("Does this complete a majority?"), values, outcome)
         }
     }
+}
+
+/// Explains the refusal of a log that is up-to-date enough.
+pub(super) fn refused_for_length((candidate, voter): Ends) -> String {
+    tr!("{voter} refuses {candidate}, because this run compares only the lengths of the logs.")
 }
 
 /// Compares the last entries of the candidate's log, `theirs`, and of the voter's.

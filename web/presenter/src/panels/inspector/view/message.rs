@@ -1,6 +1,6 @@
 //! The inspector of a message: what it says, why it was sent, and all its fields.
 
-use mini_raft_core::raft::Term;
+use mini_raft_core::raft::{Fact, Term};
 use mini_raft_core::sim::{Event, EventKind, Flight, NetworkPayload, World};
 
 use super::message_fields::message_fields;
@@ -87,16 +87,29 @@ fn state_of(flight: &Flight) -> String {
 
 /// Explains why the message was sent, without repeating its `summary`.
 fn reason(past: Past, sent: &Event, summary: &str) -> Option<String> {
-    // A message waits for the disk, but the reason is what made its sender write.
-    let cause = chain(past, sent).events.into_iter().skip(1).find(|cause| {
-        !matches!(cause.kind, EventKind::Vote { .. } | EventKind::Append { .. } | EventKind::Sync { .. })
-    })?;
+    let cause = chain(past, sent).events.into_iter().skip(1).find(|cause| is_reason(&cause.kind))?;
+    // The summary of a refusal already has its reason.
+    if matches!(cause.kind, EventKind::Fact(Fact::AppendRefused { .. })) {
+        return None;
+    }
     let brief = full_stop(&text::brief_event(cause));
     if brief != summary {
         return Some(brief);
     }
     let whole = text::event(cause);
     Some(whole.strip_prefix(summary).unwrap_or(&whole).trim_start().to_owned())
+}
+
+/// Whether an event explains the message that follows it. A write to the disk only delays the message, and some facts
+/// only announce it.
+fn is_reason(kind: &EventKind) -> bool {
+    !matches!(
+        kind,
+        EventKind::Vote { .. }
+            | EventKind::Append { .. }
+            | EventKind::Sync { .. }
+            | EventKind::Fact(Fact::ReadIndexAsked { .. } | Fact::TimeoutNowSent { .. })
+    )
 }
 
 fn term_of(payload: &NetworkPayload) -> Option<u64> {
