@@ -40,7 +40,7 @@ pageTest("Without the rule of Figure 8, the run goes on until somebody is harmed
   for (const name of ["See it break", "Show a run with harm", "See it break"]) {
     await card.getByRole("button", { name, exact: true }).click();
   }
-  await card.getByText(/This breaks a guarantee: state machine safety/i).waitFor();
+  await card.getByText(/This breaks the guarantee “state machine safety”/i).waitFor();
   await eventually(page, "the last card is in sight", () => {
     const card = document.querySelector(".case-cards > li:last-child");
     const { x, width, top, bottom } = card.getBoundingClientRect();

@@ -41,7 +41,7 @@ pageTest("Keys lead from a leader back to the timeout that started its election,
   await inspector(page).locator("details[open]").getByRole("button", { name: "See how it came about" }).click();
   await inspectorSays(page, `${name} becomes the leader`);
   const chain = page.getByRole("region", { name: "How it came about" });
-  await chain.getByText("It began by itself: a timer ran out.").waitFor();
+  await chain.getByText("It began when a timer ran out.").waitFor();
   assert.ok((await chain.getByRole("button").count()) >= 5);
 
   const way = [await event(page)];
@@ -86,7 +86,7 @@ pageTest("The inspector says why a message was lost, and what cut its link", AFT
   const lost = page.locator('[data-message][data-motion="lost"]');
   while ((await lost.count()) === 0) await step(page, "forward");
   await lost.first().dispatchEvent("click");
-  await inspectorSays(page, "(the link is cut)");
+  await inspectorSays(page, "because the link is cut");
   await inspector(page).getByText("Safety never depends on the network").waitFor();
   await inspector(page).getByRole("button", { name: /^The link between .* is cut\.$/ }).first().click();
   await inspector(page).getByText("It began by hand, or with a step of the scenario.").waitFor();

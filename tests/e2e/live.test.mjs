@@ -159,7 +159,7 @@ liveTest("A link that is cut in the page is cut between the real processes", asy
   const next = await leader(page, { term: term + 1, not: [name] });
   await page.getByRole("tab", { name: "Events" }).click();
   await page.locator(".story li", { hasText: `${next.name} wins term ${next.term}` }).waitFor();
-  await page.locator(".story li", { hasText: `${name} steps down.` }).filter({ hasText: /It no longer hears a majority \(2 of 3\)/ }).waitFor();
+  await page.locator(".story li", { hasText: `${name} steps down.` }).filter({ hasText: /It no longer hears from a majority/ }).waitFor();
   await clickLane(page, name, next.name);
   await cutIs(page, name, next.name, false);
   await clickLane(page, next.name, name);

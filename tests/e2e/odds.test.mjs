@@ -26,7 +26,7 @@ pageTest("After a crash, the odds say how soon a leader is elected, and a future
   const dialog = await ask(page);
   await allFutures(page);
   const leaders = dialog.locator('[data-chart="leader"]');
-  await leaders.getByText(/^Half of the futures have a leader within \d.* ms, nine of ten within/).waitFor();
+  await leaders.getByText(/^In half of the futures, a leader is at work within \d.* ms\. In nine of ten, /).waitFor();
   assert.ok((await leaders.locator("rect").count()) > 1, "futures differ");
   assert.deepEqual(await accessibilityFindings(page), []);
 

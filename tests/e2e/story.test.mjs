@@ -34,7 +34,7 @@ pageTest("After a crash and a split, the story says who led when and why the las
   await line(page, "wins term 3").waitFor();
   assert.equal(await lines(page).count(), 7);
   for (const each of await lines(page).all()) assert.ok(await isInSight(each));
-  assert.match(await line(page, "steps down").textContent(), /node-4 steps down\.\s*It no longer hears a majority \(3 of 5\)\./);
+  assert.match(await line(page, "steps down").textContent(), /node-4 steps down\.\s*It no longer hears from a majority\./);
 
   // A click goes back. The later lines stay where they are, and lead forward again.
   const last = await lines(page).last().boundingBox();

@@ -150,7 +150,8 @@ impl<'a> Screen<'a> {
             let missing = analysis.votes(analysis.node(node).expect("it runs")).missing();
             let reason = missing.into_iter().find(is_on_stage).map(|(why, _)| why);
             for answer in [in_lesson, self.answers(Selection::Node(node.0), false)] {
-                let holds = answer.contains(&named) && answer.contains(&format!(" {needed}."));
+                let counted = if yes.is_empty() { "No vote for it is counted" } else { &named };
+                let holds = answer.contains(counted) && answer.contains(&format!(" {needed}."));
                 self.agree("votes in the inspector", holds, &answer);
                 if !no.is_empty() {
                     let is_told = answer.contains("refuse") || answer.contains("Refused");
@@ -182,9 +183,14 @@ impl<'a> Screen<'a> {
         let entry = world.leading().and_then(|leader| leader.log().get(Index(index))).expect("it is open");
         if count.of == Voters::All && matches!(commit_of(world, entry.id()), Commit::Counting(_)) {
             let answer = self.answers(Selection::Entry { node: node.0, index }, false);
-            let voters = text::plural(count.answers.len() as u64, "voter", "voters");
-            let counted = format!("on {} of {voters} ({})", yes.len(), text::names(&yes));
-            self.agree("copies in the inspector", answer.contains(&counted), &answer);
+            let counted = match yes.len() {
+                0 => "counts no copy of entry".to_owned(),
+                copies => format!("counts {copies} cop"),
+            };
+            let names_holders = yes.is_empty() || answer.contains(&format!("(on {})", text::names(&yes)));
+            let holds =
+                answer.contains(&counted) && names_holders && answer.contains(&format!(" {}.", count.needed));
+            self.agree("copies in the inspector", holds, &answer);
         }
     }
 
@@ -260,7 +266,13 @@ impl<'a> Screen<'a> {
                 }
                 if is_filled && index == row.reach.known && self.session.world().setup().without.is_empty() {
                     let answer = self.answers(Selection::Entry { node: row.node, index }, false);
-                    self.agree("entry in the inspector", answer.starts_with("It is committed"), &answer);
+                    self.agree(
+                        "entry in the inspector",
+                        ["Yes, it is committed.", "It is committed."]
+                            .iter()
+                            .any(|yes| answer.starts_with(yes)),
+                        &answer,
+                    );
                 }
                 if is_filled && !row.up {
                     self.compared.insert("entry of a crashed server");

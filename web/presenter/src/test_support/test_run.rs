@@ -88,10 +88,11 @@ impl TestRun {
         self.process_events();
     }
 
-    /// Continues with the next step of the run.
-    pub(crate) fn step(&mut self) {
-        self.run.step(&mut self.fresh);
+    /// Continues with the next step of the run. Returns whether there was one.
+    pub(crate) fn step(&mut self) -> bool {
+        let has_stepped = self.run.step(&mut self.fresh);
         self.process_events();
+        has_stepped
     }
 
     /// Runs until `holds` returns true.

@@ -11,7 +11,8 @@ use crate::analysis::difference::Difference;
 use crate::analysis::logs::LogNews;
 use crate::analysis::tally::{Count, total};
 use crate::graphics::entry::{EntryView, Mark};
-use crate::{t, tr, trn};
+use crate::i18n::Phrase;
+use crate::{phrase, t, tr, trn};
 
 /// Reads out what the picture of an entry in a server's log says. `committed` is the word of the legend.
 pub fn state(picture: &EntryView, committed: &str) -> String {
@@ -85,7 +86,7 @@ pub fn news_details(news: &LogNews) -> Option<String> {
         LogNews::Refused { ref tries, .. } => {
             tr!("It lacks {entries}.", entries = listed(tries.iter().map(|id| log_end(*id)).collect()))
         }
-        LogNews::Matched { at, .. } => tr!("Both have {entry}.", entry = log_end(at)),
+        LogNews::Matched { at, .. } if at != EntryId::ZERO => tr!("Both have {entry}.", entry = log_end(at)),
         LogNews::Replaced { first, last, .. } => {
             tr!("It has removed {entries}.", entries = entries(first.index, last))
         }
@@ -98,9 +99,9 @@ pub fn news_details(news: &LogNews) -> Option<String> {
 /// Says why a difference between servers does no harm.
 pub fn difference(difference: Difference) -> String {
     match difference {
-        Difference::OldLeader(node) => tr!("{node} leads an old term: no new request commits there."),
+        Difference::OldLeader(node) => tr!("{node} leads an old term, so no new request commits there."),
         Difference::Conflict(node) => tr!("{node} has entries in conflict, but none is committed."),
-        Difference::Behind(node) => tr!("{node} is only behind: it has committed nothing different."),
+        Difference::Behind(node) => tr!("{node} is only behind. It has committed nothing different."),
     }
 }
 
@@ -141,21 +142,17 @@ pub fn not_counted(leader: &str, known: &KnownCopies) -> String {
     )
 }
 
+/// Why a safe entry cannot be lost.
+pub const WHY_SAFE: Phrase = phrase!(
+    "Every majority includes a server with this entry. That server votes only for logs that have the entry, so every \
+     later leader has it."
+);
+
 /// Answers whether an entry can still be lost.
 pub fn risk(fate: &Fate) -> String {
     let answer = match &fate.risk {
-        Risk::Safe => {
-            t!(
-                "No, as long as no disk is lost. Every majority includes a server with this entry. That server \
-                 votes only for logs that have the entry, so every later leader has it."
-            )
-        }
-        Risk::NotGuaranteed => {
-            t!(
-                "By the rules of Raft, no. But this run leaves out a rule, began in an impossible state, or has \
-                 lost a disk. So nothing is certain."
-            )
-        }
+        Risk::Safe => return sentences([t!("No, as long as no disk is lost."), WHY_SAFE.get()]),
+        Risk::NotGuaranteed => t!("Normally not, but here nothing is certain."),
         Risk::Hidden => {
             t!("An entry is committed at this index, but the recording does not show which one.")
         }
@@ -163,22 +160,19 @@ pub fn risk(fate: &Fate) -> String {
             let threat = threat(*node, fate.back);
             return match voters.len() {
                 // Translators: Here and below, {threat} is a whole sentence: "node-2 could still replace it."
-                0 => tr!("Yes: {threat} It does not have the entry, and its own vote is enough."),
+                0 => tr!("Yes. {threat} That server does not have the entry, and its own vote is enough."),
                 _ => tr!(
-                    "Yes: {threat} It does not have the entry, and {voters} would vote for it.",
+                    "Yes. {threat} That server does not have the entry, and {voters} would vote for it.",
                     voters = names(voters)
                 ),
             };
         }
         Risk::Undecided => {
-            t!(
-                "Perhaps. The page cannot be sure, because the servers disagree about the members, a disk was \
-                 lost, or a rule is left out."
-            )
+            t!("Perhaps. The page cannot be sure.")
         }
         Risk::Unproven => {
             t!(
-                "Yes: a server without it may still be elected. Too few disks have it, or a log without it is \
+                "Yes. A server without it may still be elected. Too few disks have it, or a log without it is \
                  up-to-date enough."
             )
         }

@@ -1,18 +1,18 @@
 //! Descriptions of events and commands.
 
-use mini_raft_core::kv::Outcome;
-use mini_raft_core::raft::{Index, NodeId};
+use mini_raft_core::kv::{ClientId, Op, Outcome};
+use mini_raft_core::raft::{Index, NodeId, Term};
 use mini_raft_core::run::Run;
 use mini_raft_core::sim::command::{MessageFilter, TimerMove};
-use mini_raft_core::sim::event::{ClientError, SnapshotOrigin};
-use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, Target};
+use mini_raft_core::sim::event::{ClientAnswer, ClientError, MessageKind, SnapshotOrigin};
+use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
 
 use super::fact::fact;
-use super::labels::{self, endpoint};
-use super::sentence::{Sentence, detailed, plain};
+use super::labels::{endpoint, full_stop, outcome_words};
+use super::sentence::{Sentence, because, detailed, plain};
 use super::{
-    capital, clauses, entries, enumerated, listed, log_end, message_name, op, payload_label, percent,
-    property, refusal, span, target,
+    capital, entries, enumerated, listed, message_name, op, payload_label, percent, property, refusal,
+    sentences, span, target,
 };
 use crate::i18n::is_translated;
 use crate::msg::is_you;
@@ -24,20 +24,14 @@ pub(crate) fn event_in(run: &Run, happened: &Event) -> String {
     if let EventKind::Skipped { step, .. } = happened.kind
         && let Some(error) = run.step_error(happened.seq)
     {
-        return detailed(brief_skipped(step), refusal::of_command(error)).whole();
+        return because(brief_skipped(step), &refusal::of_command(error)).whole();
     }
     event(happened)
 }
 
 /// Describes an event in a sentence. If it may be a skipped step, use `event_in`, which translates the reason.
 pub fn event(event: &Event) -> String {
-    match &event.kind {
-        // The details of a violation exist only in English. In other languages, only the checks show them.
-        EventKind::Violation(violation) if !is_translated() => {
-            format!("{}: {}", brief_event(event), finding(&violation.detail))
-        }
-        _ => sentence(event).whole(),
-    }
+    sentence(event).whole()
 }
 
 /// Describes an event without the values behind it, and without a full stop.
@@ -50,8 +44,11 @@ fn sentence(event: &Event) -> Sentence {
     let node = event.node.map_or_else(|| tr!("The world"), |node| node.to_string());
     match &event.kind {
         EventKind::Fact(reported) => fact(event.node.unwrap_or(NodeId(0)), reported),
+        EventKind::Vote { candidate, term } if event.node == Some(*candidate) => {
+            plain(tr!("{node} has saved its vote for itself in term {term} to disk"))
+        }
         EventKind::Vote { candidate, term } => {
-            plain(tr!("{node} has its vote for {candidate} in term {term} on disk"))
+            plain(tr!("{node} has saved its vote for {candidate} in term {term} to disk"))
         }
         EventKind::Append { entries: appended } => match &appended[..] {
             [] => plain(tr!("{node} appends nothing")),
@@ -65,88 +62,58 @@ fn sentence(event: &Event) -> Sentence {
             }
         },
         EventKind::Truncate { from } => plain(tr!("{node} removes entry {from} and all after it")),
-        EventKind::Sync { last } => {
-            plain(tr!("{node} has its log on disk up to {index}", index = last.index))
+        EventKind::Sync { last } if last.index == Index::ZERO => {
+            plain(tr!("{node} has finished a write to its disk, which has no entries"))
         }
-        EventKind::Commit { index } => plain(tr!("{node} knows that entries up to {index} are committed")),
-        EventKind::Apply { entry, outcome: None, .. } => plain(tr!(
-            "{node} applies entry {index} ({content})",
-            index = entry.index,
-            content = payload_label(&entry.payload)
-        )),
-        EventKind::Apply { entry, outcome: Some(returned), .. } => detailed(
+        EventKind::Sync { last } => {
+            plain(tr!("{node} has saved its log to disk, up to entry {index}", index = last.index))
+        }
+        EventKind::Commit { index } => plain(tr!("{node} marks its log as committed up to entry {index}")),
+        EventKind::Apply { entry, outcome: returned, .. } => detailed(
             tr!(
                 "{node} applies entry {index} ({content})",
                 index = entry.index,
                 content = payload_label(&entry.payload)
             ),
-            outcome(returned),
+            returned.as_ref().map(unusual_outcome).unwrap_or_default(),
         ),
-        EventKind::Snapshot { last_included, origin } => match origin {
-            SnapshotOrigin::Taken => {
-                plain(tr!("{node} takes a snapshot up to {entry}", entry = log_end(*last_included)))
-            }
-            SnapshotOrigin::Installed => plain(tr!(
-                "{node} installs the leader's snapshot up to {entry}",
-                entry = log_end(*last_included)
-            )),
-        },
-        EventKind::Send { from, to, payload, .. } => detailed(
-            if is_user(from) {
-                tr!("You send {to} a message", to = endpoint(to))
-            } else {
-                tr!("{from} sends {to} a message", to = endpoint(to))
-            },
-            message_name(payload),
-        ),
-        EventKind::Deliver { from, to, payload, .. } => detailed(
-            if is_user(from) {
-                tr!("Your message reaches {to}", to = endpoint(to))
-            } else {
-                tr!("A message from {from} reaches {to}", to = endpoint(to))
-            },
-            message_name(payload),
-        ),
-        EventKind::Drop { from, to, payload, why, .. } => {
-            let to = endpoint(to);
-            let why = drop_reason(*why);
-            let brief = if is_user(from) {
-                tr!("Your message does not reach {to} ({why})")
-            } else {
-                tr!("A message from {from} does not reach {to} ({why})")
-            };
-            detailed(brief, message_name(payload))
+        EventKind::Snapshot { last_included, origin } => {
+            let index = last_included.index;
+            plain(match origin {
+                SnapshotOrigin::Taken => tr!("{node} takes a snapshot up to entry {index}"),
+                SnapshotOrigin::Installed => tr!("{node} installs the leader's snapshot up to entry {index}"),
+            })
         }
-        EventKind::Crash { lost: None } => plain(tr!("{node} crashes; all of its log was on disk")),
-        EventKind::Crash { lost: Some(first) } => {
-            detailed(tr!("{node} crashes, and loses what was not on disk"), tr!("its log from {first} on"))
-        }
-        EventKind::Restart { hard_state, last, snapshot_index: snapshot } => {
-            let brief = tr!("{node} restarts with what its disk holds");
-            let term = hard_state.current_term;
-            let last = last.index;
-            let details = if *snapshot == Index::ZERO {
-                tr!("term {term}, a log up to {last}")
-            } else {
-                tr!("term {term}, a snapshot up to {snapshot}, a log up to {last}")
-            };
-            detailed(brief, details)
+        EventKind::Send { from, to, payload, .. } => plain(sent(from, to, payload)),
+        EventKind::Deliver { from, to, payload, .. } => plain(received(from, to, payload)),
+        EventKind::Drop { from, to, payload, why, .. } => dropped(from, to, payload, *why),
+        EventKind::Crash { lost } => detailed(
+            tr!("{node} crashes"),
+            match lost {
+                None => tr!("All of its log was on disk."),
+                Some(first) => tr!("It loses its log from entry {first} on, which was not on disk yet."),
+            },
+        ),
+        EventKind::Restart { hard_state, last, snapshot_index } => {
+            detailed(tr!("{node} restarts"), on_disk(hard_state.current_term, last.index, *snapshot_index))
         }
         EventKind::Sight { node: seen, .. } => detailed(
             tr!(
-                "{node} is {role} in term {term}, with a log up to {index}",
+                "{node} is {role} in term {term}",
                 role = super::role(seen.role),
-                term = seen.hard_state.current_term,
-                index = seen.last_log().index
+                term = seen.hard_state.current_term
             ),
-            t!("its reports begin or resume here"),
+            match seen.last_log().index {
+                Index::ZERO => tr!("Its reports begin or resume here, with an empty log."),
+                index => tr!("Its reports begin or resume here, with a log up to entry {index}."),
+            },
         ),
-        EventKind::Untracked => plain(tr!("the page loses track of {node}")),
+        EventKind::Untracked => plain(tr!("The page loses track of {node}")),
         EventKind::Wipe => plain(tr!("{node} loses its disk")),
         EventKind::Pause => plain(tr!("{node} pauses, and loses nothing")),
         EventKind::Resume => plain(tr!("{node} resumes")),
         EventKind::Fault(Command::Partition { groups }) => {
-            detailed(tr!("The network is split"), sides(groups))
+            detailed(tr!("The network is split"), full_stop(&capital(sides(groups))))
         }
         EventKind::Fault(done) => plain(capital(command(done))),
         EventKind::Invoke { client, op: asked, .. } => {
@@ -158,34 +125,118 @@ fn sentence(event: &Event) -> Sentence {
             })
         }
         EventKind::Return { client, op: asked, result, served_by, .. } => {
-            let brief = match (result, served_by, is_you(client)) {
-                (Ok(_), Some((by, index)), _) => {
-                    tr!("{by} answers {client} at index {index}", client = labels::client(&client.0))
-                }
-                (Ok(_), None, true) => tr!("You get an answer"),
-                (Ok(_), None, false) => tr!("{client} gets an answer"),
-                (Err(ClientError::Rejected), Some((by, index)), _) => {
-                    tr!("{by} refuses {client} at index {index}", client = labels::client(&client.0))
-                }
-                (Err(ClientError::Rejected), None, true) => tr!("You are refused"),
-                (Err(ClientError::Rejected), None, false) => tr!("{client} is refused"),
-                (Err(ClientError::Unknown), _, true) => tr!("You give up"),
-                (Err(ClientError::Unknown), _, false) => tr!("{client} gives up"),
-            };
-            let details = match result {
-                Ok(returned) => clauses([op(asked), outcome(returned)]),
-                Err(ClientError::Rejected) => tr!("{operation}. It was not done", operation = op(asked)),
-                Err(ClientError::Unknown) => {
-                    tr!("{operation}. It may or may not have been done", operation = op(asked))
-                }
-            };
-            detailed(brief, details)
+            returned(request(client, asked), result, *served_by)
         }
-        EventKind::Skipped { step, why } => detailed(brief_skipped(*step), why),
-        EventKind::Violation(violation) => {
-            plain(tr!("{property} is violated", property = property(violation.property)))
+        EventKind::Skipped { step, why } => because(brief_skipped(*step), why),
+        EventKind::Violation(violation) => detailed(
+            tr!("The guarantee “{property}” is violated", property = property(violation.property)),
+            // The details of a violation exist only in English. In other languages, only the checks show them.
+            if is_translated() { String::new() } else { finding(&violation.detail) },
+        ),
+    }
+}
+
+fn sent(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload) -> String {
+    let to = endpoint(to);
+    match payload {
+        NetworkPayload::Request { client, op: asked, .. } if is_you(client) => {
+            tr!("You ask {to} to {asked}", asked = op(asked))
+        }
+        NetworkPayload::Request { client, op: asked, .. } => {
+            tr!("{client} asks {to} to {asked}", asked = op(asked))
+        }
+        _ => tr!("{from} sends “{message}” to {to}", message = short_name(payload)),
+    }
+}
+
+fn received(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload) -> String {
+    match payload {
+        NetworkPayload::Request { client, op: asked, .. } => {
+            tr!("{to} receives {request}", request = request(client, asked))
+        }
+        NetworkPayload::Reply { client, .. } if is_you(client) => {
+            tr!("You receive “{message}” from {from}", message = short_name(payload))
+        }
+        _ => tr!("{to} receives “{message}” from {from}", message = short_name(payload)),
+    }
+}
+
+fn dropped(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload, why: DropReason) -> Sentence {
+    let to = endpoint(to);
+    let message = match payload {
+        NetworkPayload::Request { client, op: asked, .. } => request(client, asked),
+        _ => tr!("the message “{message}” from {from}", message = short_name(payload)),
+    };
+    let reason = match why {
+        DropReason::Lost => t!("the network loses it by chance"),
+        DropReason::ByHand => t!("it is dropped on purpose"),
+        DropReason::Cut | DropReason::Down | DropReason::Full => drop_reason(why),
+    };
+    because(capital(tr!("{message} does not reach {to}")), reason)
+}
+
+/// Names a message without its receiver.
+fn short_name(payload: &NetworkPayload) -> String {
+    let NetworkPayload::Reply { answer, .. } = payload else { return message_name(payload) };
+    match answer {
+        ClientAnswer::Done { outcome, .. } => outcome_words(outcome).to_owned(),
+        ClientAnswer::NotLeader { .. } => tr!("not the leader"),
+        ClientAnswer::Unknown => tr!("cannot tell"),
+    }
+}
+
+/// Names a client's request, as the subject or the object of a sentence.
+fn request(client: &ClientId, asked: &Op) -> String {
+    let operation = op(asked);
+    if is_you(client) {
+        tr!("your request to {operation}")
+    } else {
+        tr!("the request of {client} to {operation}")
+    }
+}
+
+/// Says how a request has ended.
+fn returned(
+    request: String,
+    result: &Result<Outcome, ClientError>,
+    served_by: Option<(NodeId, Index)>,
+) -> Sentence {
+    match (result, served_by) {
+        (Ok(Outcome::Done), Some((server, index))) => {
+            plain(tr!("{server} has carried out {request} (entry {index})"))
+        }
+        (Ok(returned), Some((server, _))) => {
+            detailed(tr!("{server} has answered {request}"), unusual_outcome(returned))
+        }
+        (Ok(returned), None) => detailed(capital(tr!("{request} is answered")), unusual_outcome(returned)),
+        (Err(ClientError::Rejected), Some((server, _))) => {
+            detailed(tr!("{server} has refused {request}"), tr!("It was not carried out."))
+        }
+        (Err(ClientError::Rejected), None) => {
+            detailed(capital(tr!("{request} is refused")), tr!("It was not carried out."))
+        }
+        (Err(ClientError::Unknown), _) => {
+            detailed(capital(tr!("{request} is given up")), tr!("It may or may not have been carried out."))
         }
     }
+}
+
+/// Describes the outcome of an operation in a sentence. Empty if it is simply done.
+fn unusual_outcome(returned: &Outcome) -> String {
+    if *returned == Outcome::Done { String::new() } else { full_stop(&capital(outcome(returned))) }
+}
+
+/// Says what a server finds on its disk.
+fn on_disk(term: Term, last: Index, snapshot: Index) -> String {
+    let log = if last == Index::ZERO {
+        tr!("Its disk has term {term} and an empty log.")
+    } else {
+        tr!("Its disk has term {term} and a log up to entry {last}.")
+    };
+    if snapshot == Index::ZERO {
+        return log;
+    }
+    sentences([log, tr!("A snapshot covers that log up to entry {snapshot}.")])
 }
 
 fn brief_skipped(step: usize) -> String {
@@ -215,33 +266,35 @@ pub fn command(done: &Command) -> String {
         Command::Heal { link: Some(link) } => {
             tr!("the link from {from} to {to} works again", from = target(link.from), to = target(link.to))
         }
-        Command::Partition { groups } => tr!("the network is split: {sides}", sides = sides(groups)),
+        Command::Partition { groups } => tr!("the network is split, so {sides}", sides = sides(groups)),
         Command::Network { from, to, change } => {
             let mut changes = Vec::new();
             if let Some((min, max)) = change.latency {
                 changes.push(tr!("latency is {min} to {max}", min = span(min), max = span(max)));
             }
-            if let Some(loss) = change.loss {
-                changes.push(tr!("{share} of messages are lost", share = percent(loss)));
-            }
-            if let Some(duplicate) = change.duplicate {
-                changes.push(tr!("{share} of messages arrive twice", share = percent(duplicate)));
-            }
-            let changes = clauses(changes);
+            changes.extend(change.loss.map(|loss| match loss {
+                0.0 => tr!("no message is lost by chance"),
+                _ => tr!("{share} of messages are lost", share = percent(loss)),
+            }));
+            changes.extend(change.duplicate.map(|duplicate| match duplicate {
+                0.0 => tr!("no message arrives twice"),
+                _ => tr!("{share} of messages arrive twice", share = percent(duplicate)),
+            }));
+            let changes = listed(changes);
             match (from.map(target), to.map(target)) {
                 // Translators: Here and below, {changes} lists clauses such as "7 % of messages are lost".
                 (None, None) => tr!("on all links, {changes}"),
-                (Some(from), Some(to)) => tr!("from {from} to {to}, {changes}"),
-                (Some(from), None) => tr!("from {from}, {changes}"),
-                (None, Some(to)) => tr!("to {to}, {changes}"),
+                (Some(from), Some(to)) => tr!("on the link from {from} to {to}, {changes}"),
+                (Some(from), None) => tr!("on the links from {from}, {changes}"),
+                (None, Some(to)) => tr!("on the links to {to}, {changes}"),
             }
         }
         Command::Disk { node, fails: true, .. } => {
-            tr!("the next write of {node} fails", node = target(*node))
+            tr!("the next write to the disk of {node} will fail", node = target(*node))
         }
         Command::Disk { node, sync, .. } => match sync {
             Some((min, max)) => tr!(
-                "a sync of {node} takes {min} to {max}",
+                "a write to the disk of {node} takes {min} to {max}",
                 node = target(*node),
                 min = span(*min),
                 max = span(*max)
@@ -255,7 +308,9 @@ pub fn command(done: &Command) -> String {
         // In a lecture, this may be the heartbeat timer of a leader.
         Command::Timeout { node } => tr!("the timer of {node} runs out", node = target(*node)),
         Command::Timers { how: TimerMove::Spread } => tr!("the election timers are set far apart"),
-        Command::Timers { how: TimerMove::Align } => tr!("the election timers are set to one moment"),
+        Command::Timers { how: TimerMove::Align } => {
+            tr!("the election timers are set to run out at the same moment")
+        }
         Command::Chance { seed } => tr!("random choices continue with seed {seed}"),
         Command::Request { client, op: asked, to, once } => {
             let to = target(*to);
@@ -285,9 +340,10 @@ pub fn command(done: &Command) -> String {
         }
         Command::Snapshot { node } => tr!("{node} takes a snapshot", node = target(*node)),
         // Translators: Here and below, {messages} is "message 7" or "the next 2 messages from node-1".
-        Command::Drop(filter) => {
-            trn!("{messages} is lost", "{messages} are lost", number(filter), messages = messages(filter))
+        Command::Drop(filter) if filter.id.is_some() => {
+            tr!("{messages} is lost", messages = messages(filter))
         }
+        Command::Drop(filter) => tr!("{messages} will be lost", messages = messages(filter)),
         Command::Hold(MessageFilter::UNLIMITED) => tr!("messages and timers wait from now on"),
         Command::Release(MessageFilter::UNLIMITED) => tr!("messages and timers no longer wait"),
         Command::Hold(filter) => trn!(
@@ -324,7 +380,7 @@ pub fn command(done: &Command) -> String {
     }
 }
 
-/// Says who is on which side of a split. A scenario may list a group without servers.
+/// Says who is on which side of a split, as a clause. A scenario may list a group without servers.
 fn sides(groups: &[Vec<Target>]) -> String {
     let mut sides = Vec::new();
     for group in groups.iter().filter(|group| !group.is_empty()) {
@@ -333,17 +389,19 @@ fn sides(groups: &[Vec<Target>]) -> String {
     match &sides[..] {
         // Translators: {one} and {other} are lists of servers.
         [one, other] => tr!("{one} cannot reach {other}"),
-        _ => sides.join(t!("between the sides of a split" => "; ")),
+        // A server in no group is cut off from all others.
+        _ if groups.iter().all(|group| group.len() < 2) => tr!("all links are cut"),
+        [servers] => tr!("only the links among {servers} work"),
+        _ => tr!(
+            "only the links within each side work ({sides})",
+            sides = sides.join(t!("between the sides of a split" => "; "))
+        ),
     }
 }
 
 fn targets(nodes: &[Target]) -> String {
     let names: Vec<String> = nodes.iter().copied().map(target).collect();
     enumerated(&names)
-}
-
-fn is_user(sender: &Endpoint) -> bool {
-    matches!(sender, Endpoint::Client(client) if is_you(client))
 }
 
 /// Describes the outcome of an operation as a clause.
@@ -353,11 +411,11 @@ pub fn outcome(returned: &Outcome) -> String {
         Outcome::Value(Some(value)) => tr!("the value is “{value}”"),
         Outcome::Value(None) => tr!("there is no such key"),
         Outcome::Swapped(true) => tr!("the value was as expected, so the new one is set"),
-        Outcome::Swapped(false) => tr!("the value was not as expected; nothing changes"),
-        Outcome::Stale => tr!("the request is older than the client's last one; nothing changes"),
-        Outcome::Expired(_) => tr!("its session has expired; nothing changes"),
-        Outcome::Malformed => tr!("not a command; nothing changes"),
-        Outcome::TooLong => tr!("the value would be too long; nothing changes"),
+        Outcome::Swapped(false) => tr!("the value was not as expected, so nothing changes"),
+        Outcome::Stale => tr!("the request is older than the client's last one, so nothing changes"),
+        Outcome::Expired(_) => tr!("the client's session has expired, so nothing changes"),
+        Outcome::Malformed => tr!("that is not a command, so nothing changes"),
+        Outcome::TooLong => tr!("the value would be too long, so nothing changes"),
     }
 }
 
@@ -369,7 +427,7 @@ fn number(filter: &MessageFilter) -> u32 {
 /// Names these messages, as the subject of a sentence.
 fn messages(filter: &MessageFilter) -> String {
     let count = filter.count;
-    let messages = match (filter.id, filter.kind.map(|kind| kind.as_str())) {
+    let messages = match (filter.id, filter.kind.map(kind_name)) {
         (Some(id), _) => return tr!("message {id}"),
         (None, Some(kind)) => trn!("the next {kind} message", "the next {count} {kind} messages", count),
         (None, None) => trn!("the next message", "the next {count} messages", count),
@@ -380,6 +438,11 @@ fn messages(filter: &MessageFilter) -> String {
         (None, Some(to)) => tr!("{messages} to {to}"),
         (None, None) => messages,
     }
+}
+
+/// Spells a kind of message as the paper does: `AppendEntries`.
+fn kind_name(kind: MessageKind) -> String {
+    kind.as_str().split('-').map(|word| capital(word.to_owned())).collect()
 }
 
 /// Says why a message is lost, as a remark that stands alone.
@@ -395,8 +458,6 @@ pub(crate) fn drop_reason(why: DropReason) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::kv::{ClientId, Op};
-    use mini_raft_core::raft::Term;
     use mini_raft_core::sim::Target;
     use mini_raft_core::time::Micros;
 
@@ -410,8 +471,11 @@ mod tests {
     #[test]
     fn a_crash_says_what_was_lost() {
         let lost = at_node(2, EventKind::Crash { lost: Some(Index(9)) });
-        assert_eq!(event(&lost), "node-2 crashes, and loses what was not on disk: its log from 9 on.");
-        assert_eq!(brief_event(&lost), "node-2 crashes, and loses what was not on disk");
+        assert_eq!(
+            event(&lost),
+            "node-2 crashes. It loses its log from entry 9 on, which was not on disk yet."
+        );
+        assert_eq!(brief_event(&lost), "node-2 crashes");
     }
 
     #[test]
@@ -440,8 +504,11 @@ mod tests {
         };
         assert_eq!(
             split(&[&[3, 4], &[], &[0, 1, 2]]),
-            "The network is split: node-3 and node-4 cannot reach node-0, node-1 and node-2."
+            "The network is split. node-3 and node-4 cannot reach node-0, node-1 and node-2."
         );
-        assert_eq!(split(&[&[0], &[1, 2], &[3]]), "The network is split: node-0; node-1 and node-2; node-3.");
+        assert_eq!(
+            split(&[&[0], &[1, 2], &[3]]),
+            "The network is split. Only the links within each side work (node-0; node-1 and node-2; node-3)."
+        );
     }
 }

@@ -2,10 +2,13 @@
 //!
 //! A fact does not tell which rules its run leaves out. So a sentence says what the node needs, not what a majority is.
 
-use mini_raft_core::raft::{Fact, NodeId, Refusal, RoleName, RoleReason};
+use mini_raft_core::raft::{
+    Configuration, Fact, Index, NodeId, Refusal, RoleName, RoleReason, Term, VoteRefusal,
+};
 
-use super::sentence::{Sentence, detailed, plain};
-use super::{entries, log_end, names, refusal, vote};
+use super::message::asks_for_read_index;
+use super::sentence::{Sentence, because, detailed, plain};
+use super::{entries, names, refusal, sentences, tally, vote};
 use crate::{t, tr, trn};
 
 /// Describes a fact about `node` in a sentence.
@@ -17,64 +20,54 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
         Fact::ElectionTimedOut { leader: None } => {
             plain(tr!("{node} times out, because it has not heard from a leader"))
         }
-        Fact::RoleChanged { term, why: why @ RoleReason::QuorumLost { .. }, .. } => {
-            detailed(tr!("{node} steps down in term {term}"), reason(why))
-        }
-        Fact::RoleChanged { from, to, term, why } => {
-            let change = match (to, from == to) {
-                (RoleName::Leader, _) => tr!("{node} becomes the leader of term {term}"),
-                (_, true) => tr!("{node} moves to term {term} and keeps its role"),
-                (RoleName::Follower, false) => tr!("{node} becomes a follower in term {term}"),
-                (RoleName::PreCandidate, false) => tr!("{node} becomes a pre-candidate in term {term}"),
-                (RoleName::Candidate, false) => tr!("{node} becomes a candidate in term {term}"),
-            };
-            detailed(change, reason(why))
-        }
-        Fact::ElectionNotStarted { lost_disk } => detailed(
+        Fact::RoleChanged { from, to, term, why } => role_change(node, *from, *to, *term, why),
+        Fact::ElectionNotStarted { lost_disk } => because(
             tr!("{node} starts no election"),
             if *lost_disk { t!("it lost its disk") } else { t!("it has no vote") },
         ),
-        Fact::VoteGranted { candidate, campaign_term, pre_vote, ours, theirs } => detailed(
-            vote::answer(
-                node,
-                candidate,
-                *campaign_term,
-                vote::Answer { is_granted: true, pre_vote: *pre_vote },
-            ),
-            tr!(
-                "its own log ends with {ours}, the candidate's with {theirs}",
-                ours = log_end(*ours),
-                theirs = log_end(*theirs)
-            ),
-        ),
-        Fact::VoteRefused { candidate, campaign_term, pre_vote, why } => detailed(
-            vote::answer(
-                node,
-                candidate,
-                *campaign_term,
-                vote::Answer { is_granted: false, pre_vote: *pre_vote },
-            ),
-            vote::reason(why),
-        ),
-        Fact::VoteCounted { voter, pre_vote, votes, needed } => {
+        Fact::VoteGranted { candidate, campaign_term, pre_vote, ours, theirs } => {
             let answer = vote::Answer { is_granted: true, pre_vote: *pre_vote };
-            let tally = if *pre_vote { pre_vote_tally(*votes, *needed) } else { vote_tally(*votes, *needed) };
-            detailed(vote::received(node, voter, answer), tally)
+            detailed(
+                vote::answer(node, candidate, *campaign_term, answer),
+                vote::both_logs(node, *candidate, *ours, *theirs),
+            )
+        }
+        Fact::VoteRefused { candidate, campaign_term, pre_vote, why } => {
+            let answer = vote::Answer { is_granted: false, pre_vote: *pre_vote };
+            let refusal =
+                because(vote::answer(node, candidate, *campaign_term, answer), &vote::reason(node, why));
+            match why {
+                VoteRefusal::LogNotUpToDate { ours, theirs } => {
+                    detailed(refusal.brief, vote::both_logs(node, *candidate, *ours, *theirs))
+                }
+                _ => refusal,
+            }
+        }
+        Fact::VoteCounted { voter, pre_vote, votes, needed } => {
+            let brief = match (*voter == node, pre_vote) {
+                (true, false) => tr!("{node} counts its own vote"),
+                (true, true) => tr!("{node} counts its own pre-vote"),
+                (false, _) => {
+                    vote::received(node, voter, vote::Answer { is_granted: true, pre_vote: *pre_vote })
+                }
+            };
+            detailed(brief, tally::counted(*votes, *needed, *pre_vote))
         }
         Fact::VoteDenied { voter, pre_vote } => {
             plain(vote::received(node, voter, vote::Answer { is_granted: false, pre_vote: *pre_vote }))
         }
         Fact::StaleTermIgnored { from, message_term, current_term } => detailed(
             tr!("{node} finds that a message from {from} has the old term {message_term}"),
-            tr!("it is in term {current_term} already"),
+            tr!("{node} is already in term {current_term}."),
         ),
         Fact::OldAnswerIgnored { from } => detailed(
-            tr!("{node} ignores an answer of {from}"),
-            tr!("it may be from before {from} left, joined, lost its disk or regained its vote"),
+            tr!("{node} ignores an answer from {from}"),
+            tr!("The answer may be from before {from} left, joined, lost its disk or regained its vote."),
         ),
-        Fact::DiskLossNoticed { follower, .. } => plain(tr!(
-            "{node} hears that {follower} has lost its disk, and no longer relies on what it acknowledged"
-        )),
+        Fact::DiskLossNoticed { follower, .. } => detailed(
+            tr!("{node} hears that {follower} has lost its disk"),
+            tr!("So it no longer relies on what {follower} has confirmed."),
+        ),
         Fact::Proposed { first, count } => plain(tr!(
             "{node}, as leader, appends {entries}",
             entries = entries(*first, first.plus(count.saturating_sub(1)))
@@ -85,205 +78,268 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
                 Refusal::TooMuchUncommitted => t!("too much waits to be committed"),
                 _ => t!("it is not the leader"),
             };
-            detailed(tr!("{node} does not take the command"), why)
+            because(tr!("{node} refuses a write"), why)
         }
-        Fact::WindowFull { follower, messages, bytes } => detailed(
-            tr!("{node} sends {follower} no more for now"),
+        Fact::WindowFull { follower, messages, .. } => detailed(
+            tr!("{node} sends {follower} no more entries for now"),
             trn!(
-                "1 message, with {bytes} bytes of commands, has no answer yet",
-                "{messages} messages, with {bytes} bytes of commands, have no answer yet",
+                "It still waits for the answer to 1 message.",
+                "It still waits for the answers to {messages} messages.",
                 *messages
             ),
         ),
-        Fact::AppendAccepted { leader, prev_log, new_entries, verified } => detailed(
-            match new_entries {
-                0 => tr!("{node} accepts a message of {leader}"),
+        Fact::AppendAccepted { leader, new_entries, verified, .. } => {
+            let brief = match new_entries {
+                0 => tr!("{node} accepts a message from {leader}"),
                 _ => trn!(
                     "{node} accepts 1 new entry from {leader}",
                     "{node} accepts {new_entries} new entries from {leader}",
                     *new_entries
                 ),
-            },
-            tr!(
-                "its check of {entry} passes, so it treats the logs as the same up to {verified}",
-                entry = log_end(*prev_log)
-            ),
-        ),
+            };
+            if *verified == Index::ZERO {
+                return plain(brief);
+            }
+            detailed(brief, tr!("It takes the two logs to be equal up to entry {verified}."))
+        }
         Fact::AppendRefused { leader, prev_log, our_term, conflict_index } => {
-            let previous = log_end(*prev_log);
             let index = prev_log.index;
             let why = match our_term {
-                Some(term) => tr!(
-                    "the entry before them is {previous}, but its own entry {index} has term {term}. {leader} \
-                     should try from {conflict_index}"
-                ),
-                None => tr!(
-                    "the entry before them is {previous}, but it has no entry {index}. {leader} should try from \
-                     {conflict_index}"
-                ),
+                Some(term) => conflict(index, *term, prev_log.term),
+                None => tr!("Its log is too short, and has no entry {index}."),
             };
-            detailed(tr!("{node} refuses entries from {leader}"), why)
+            detailed(
+                tr!("{node} refuses a message from {leader}"),
+                sentences([why, tr!("It suggests trying again from entry {conflict_index}.")]),
+            )
         }
         Fact::ConflictRemoved { ours, theirs, last } => detailed(
             tr!("{node} removes {entries}", entries = entries(ours.index, *last)),
-            tr!(
-                "entry {index} is of term {own_term} here, and of term {other_term} on the leader",
-                index = ours.index,
-                own_term = ours.term,
-                other_term = theirs.term
-            ),
+            conflict(ours.index, ours.term, theirs.term),
         ),
         Fact::MatchAdvanced { follower, from, to } => detailed(
-            tr!("{leader} learns that {follower} has its log up to entry {index}", leader = node, index = to),
-            format!("match_index {from} → {to}"),
+            tr!("{node} learns that the log of {follower} matches its own up to entry {to}"),
+            tr!("It raises match_index from {from} to {to}."),
         ),
-        Fact::NextIndexBacked { follower, from, to, conflict_term: None } => {
-            plain(tr!("{node} goes back from {from} to {to} to find where the log of {follower} matches"))
+        Fact::NextIndexBacked { follower, from, to, conflict_term } => detailed(
+            if to < from {
+                tr!("{node} lowers next_index for {follower} from {from} to {to}")
+            } else {
+                tr!("{node} will send {follower} its log from entry {to} on again")
+            },
+            match conflict_term {
+                Some(term) => {
+                    tr!("{follower} has refused, because it has a conflicting entry from term {term}.")
+                }
+                None => tr!("{follower} has refused, because it lacks the previous entry."),
+            },
+        ),
+        Fact::Committed { from, to, holders, needed } => {
+            let brief = tr!("{node} commits {entries}", entries = entries(from.next(), *to));
+            if holders.is_empty() {
+                return plain(brief);
+            }
+            let count = holders.len();
+            let copies = trn!(
+                "It counts 1 copy of entry {to} (on {servers}), and needs at least {needed}.",
+                "It counts {count} copies of entry {to} (on {servers}), and needs at least {needed}.",
+                count,
+                servers = names(holders)
+            );
+            detailed(brief, copies)
         }
-        Fact::NextIndexBacked { follower, from, to, conflict_term: Some(term) } => plain(tr!(
-            "{node} goes back from {from} to {to} to find where the log of {follower} matches, skipping what \
-             {follower} has of term {term}"
-        )),
-        Fact::Committed { from, to, holders, needed } => detailed(
-            tr!("{node} commits {entries}", entries = entries(from.next(), *to)),
-            tr!("it counts the copies of {servers}, and needs {needed}", servers = names(holders)),
-        ),
         Fact::OldTermNotCounted { entry, current_term } => detailed(
             tr!(
-                "{node} does not commit {entry} yet, although it counts enough copies",
-                entry = log_end(*entry)
+                "{node} counts enough copies of entry {index}, but does not commit it yet",
+                index = entry.index
             ),
-            tr!("its own term is {current_term}"),
+            tr!("The entry is from term {term}, and {node} leads term {current_term}.", term = entry.term),
         ),
-        Fact::CommitLearnt { to, leader_commit, verified, .. } => detailed(
-            tr!("{node} learns that its log is committed up to entry {to}"),
-            tr!(
-                "the leader's commit index is {leader_commit}, and its message covers the log up to {verified}"
-            ),
-        ),
+        Fact::CommitLearnt { to, leader_commit, verified, .. } => {
+            commit_learnt(node, *to, *leader_commit, *verified)
+        }
         Fact::SnapshotSent { follower, next_index, last_included } => detailed(
             tr!("{node} sends its snapshot to {follower}"),
             tr!(
-                "the follower needs entry {next_index}, but the snapshot has replaced all entries up to {index}",
+                "{follower} needs entry {next_index}, but the snapshot has replaced the log up to entry {index}.",
                 index = last_included.index
             ),
         ),
-        Fact::SnapshotPartReceived { last_included, received } => plain(trn!(
-            "{node} has the first byte of the snapshot up to {index}, and waits for the rest",
-            "{node} has the first {received} bytes of the snapshot up to {index}, and waits for the rest",
-            *received,
+        Fact::SnapshotPartReceived { last_included, received } => {
+            let brief = tr!(
+                "{node} waits for the rest of the snapshot up to entry {index}",
+                index = last_included.index
+            );
+            if *received == 0 {
+                return plain(brief);
+            }
+            detailed(brief, trn!("It has the first byte.", "It has the first {received} bytes.", *received))
+        }
+        Fact::SnapshotInstalled { last_included, kept } => {
+            let brief = tr!(
+                "{node} replaces its data with the leader's snapshot, which covers the log up to entry {index}",
+                index = last_included.index
+            );
+            if *kept == 0 {
+                return plain(brief);
+            }
+            detailed(brief, trn!("It keeps 1 later entry.", "It keeps {kept} later entries.", *kept))
+        }
+        Fact::SnapshotIgnored { last_included, commit_index } => detailed(
+            tr!("{node} ignores a snapshot up to entry {index}", index = last_included.index),
+            tr!("Its own log is already committed up to entry {commit_index}."),
+        ),
+        Fact::Compacted { last_included } => plain(tr!(
+            "{node} replaces its log up to entry {index} with a snapshot",
             index = last_included.index
         )),
-        Fact::SnapshotInstalled { last_included, kept } => plain(trn!(
-            "{node} takes the leader's snapshot up to {entry} as its state, and keeps 1 entry after it",
-            "{node} takes the leader's snapshot up to {entry} as its state, and keeps {kept} entries after it",
-            *kept,
-            entry = log_end(*last_included)
-        )),
-        Fact::SnapshotIgnored { last_included, commit_index } => detailed(
-            tr!("{node} ignores a snapshot up to {index}", index = last_included.index),
-            tr!("it has committed {commit_index} already"),
-        ),
-        Fact::Compacted { last_included } => {
-            plain(tr!("{node} replaces its log up to {index} by a snapshot", index = last_included.index))
+        Fact::ReadRefused { .. } => because(tr!("{node} refuses a read"), t!("it is not the leader")),
+        Fact::ReadGivenUp { .. } => because(tr!("{node} gives up a read"), t!("no leader has confirmed it")),
+        Fact::ReadWaitsForCommit { .. } => {
+            plain(tr!("{node} lets a read wait until it has committed an entry of its own term"))
         }
-        Fact::ReadRefused { .. } => {
-            detailed(tr!("{node} does not answer the read"), t!("it is not the leader"))
+        Fact::ReadIndexAsked { leader } => plain(asks_for_read_index(node, leader)),
+        Fact::ReadWaitsForApply { read_index, .. } => {
+            plain(tr!("{node} lets a read wait until it has applied entry {read_index}"))
         }
-        Fact::ReadGivenUp { .. } => detailed(
-            tr!("{node} gives up a read"),
-            t!("it asked the leader for an index to read at, and got none"),
+        Fact::ReadConfirmed { confirmed_by, .. } if confirmed_by.is_empty() => {
+            plain(tr!("{node} answers a read without asking another server"))
+        }
+        Fact::ReadConfirmed { confirmed_by, .. } => detailed(
+            tr!("{node} answers a read"),
+            tr!("{servers} confirmed that {node} still leads.", servers = names(confirmed_by)),
         ),
-        Fact::ReadWaitsForCommit { commit_index } => detailed(
-            tr!("{node} lets a read wait"),
-            tr!("it has committed nothing of its own term yet (its commit index is {commit_index})"),
+        Fact::ReadByLease { .. } => detailed(
+            tr!("{node} answers a read without asking another server"),
+            tr!("By its own clock, its lease has not run out."),
         ),
-        Fact::ReadIndexAsked { leader } => plain(tr!("{node} asks {leader} from which index it may read")),
-        Fact::ReadWaitsForApply { read_index, last_applied } => detailed(
-            tr!("{node} lets a read wait"),
-            tr!("it must first apply entry {read_index}, and has applied {last_applied}"),
-        ),
-        Fact::ReadConfirmed { read_index, confirmed_by } => detailed(
-            tr!("{node} answers a read from index {read_index}"),
-            tr!("{servers} confirmed that it still leads", servers = names(confirmed_by)),
-        ),
-        Fact::ReadByLease { read_index, .. } => detailed(
-            tr!("{node} answers a read at index {read_index} alone"),
-            t!("by its own clock, its lease has not run out"),
-        ),
-        Fact::ConfigurationInUse { index, configuration } if configuration.is_joint() => detailed(
-            tr!("{node} uses the joint configuration of entry {index}"),
-            tr!(
-                "Raft asks for a majority of {old_voters} and one of {voters}",
-                old_voters = names(configuration.outgoing()),
-                voters = names(configuration.voters())
-            ),
-        ),
-        Fact::ConfigurationInUse { index, configuration } => plain(tr!(
-            "{node} uses the configuration of entry {index}, in which {voters} may vote",
-            voters = names(configuration.voters())
+        Fact::ConfigurationInUse { index, configuration } => {
+            configuration_in_use(node, *index, configuration)
+        }
+        Fact::CaughtUp { servers, up_to } => plain(trn!(
+            "{servers} has caught up to entry {up_to}, so {node} makes it a voter",
+            "{servers} have caught up to entry {up_to}, so {node} makes them voters",
+            servers.len(),
+            servers = names(servers)
         )),
-        Fact::CaughtUp { servers, up_to } => detailed(
-            tr!("{node} lets {servers} vote from now on", servers = names(servers)),
-            tr!("they have caught up, to entry {up_to}"),
+        Fact::AdmittedAnew { index, .. } => detailed(
+            tr!("{node} lost its disk, but counts as a member again"),
+            tr!("Entry {index} or an earlier one has added it to the cluster again."),
         ),
-        Fact::AdmittedAnew { index, .. } => plain(tr!(
-            "{node} lost its disk, but may vote again: it was added again by entry {index} or earlier"
-        )),
         Fact::ChangeRefused { refusal } => {
-            detailed(tr!("{node} does not change the cluster"), refusal::of_change(*refusal))
+            because(tr!("{node} does not change the cluster"), &refusal::of_change(*refusal))
         }
-        Fact::Halted => detailed(tr!("{node} stops"), t!("a write to its disk failed")),
+        Fact::Halted => because(tr!("{node} stops"), t!("a write to its disk failed")),
         Fact::TransferStarted { to } => plain(tr!("{node} begins to hand leadership to {to}")),
-        Fact::TimeoutNowSent { to } => {
-            plain(tr!("{node} tells {to}, which has its whole log, to start an election at once"))
-        }
-        Fact::TransferAborted { to, why } => {
-            detailed(tr!("{node} does not hand leadership over to {to}"), refusal::of_transfer(*why))
-        }
-    }
-}
-
-fn pre_vote_tally(votes: u32, needed: u32) -> String {
-    tr!("{votes} would vote for it, and it needs {needed}")
-}
-
-fn vote_tally(votes: u32, needed: u32) -> String {
-    trn!("it has 1 vote, and needs {needed}", "it has {votes} votes, and needs {needed}", votes)
-}
-
-/// Says why a server has changed its role, as a clause.
-fn reason(why: &RoleReason) -> String {
-    match why {
-        RoleReason::ElectionTimeout => tr!("its election timer ran out"),
-        RoleReason::PreVoteWon { votes, needed } => pre_vote_tally(*votes, *needed),
-        RoleReason::ElectionWon { votes, needed } => vote_tally(*votes, *needed),
-        RoleReason::HigherTerm { from, term, handed_to: None } => {
-            tr!("{from} is in term {term}, which is higher")
-        }
-        RoleReason::HigherTerm { term, handed_to: Some(heir), .. } => {
-            tr!("it told {heir} to take over, and that began term {term}")
-        }
-        RoleReason::LeaderDiscovered { leader } => tr!("{leader} leads this term"),
-        // Old recordings do not say who is missing.
-        RoleReason::QuorumLost { heard, needed, missing, .. } if missing.as_slice().is_empty() => {
-            tr!("it has recently heard from only {heard} of the voters, and needs {needed}")
-        }
-        RoleReason::QuorumLost { heard, needed, missing, .. } => tr!(
-            "it has recently heard from only {heard} of {voters} voters, and needs {needed}",
-            voters = *heard as usize + missing.as_slice().len()
+        Fact::TimeoutNowSent { to } => detailed(
+            tr!("{node} tells {to} to start an election at once"),
+            tr!("{to} has all entries of {node}."),
         ),
-        RoleReason::Removed { index } => {
-            tr!("the configuration of entry {index} is committed without it")
+        Fact::TransferAborted { to, why } => {
+            because(tr!("{node} does not hand leadership over to {to}"), &refusal::of_transfer(*why))
         }
-        RoleReason::WriteFailed => tr!("a write to its disk failed"),
-        RoleReason::TimeoutNow { leader } => tr!("{leader} is handing leadership over to it"),
     }
+}
+
+fn role_change(node: NodeId, from: RoleName, to: RoleName, term: Term, why: &RoleReason) -> Sentence {
+    let reason = match *why {
+        RoleReason::ElectionWon { votes, .. } => {
+            return plain(trn!(
+                "{node} becomes the leader of term {term} with 1 vote",
+                "{node} becomes the leader of term {term} with {votes} votes",
+                votes
+            ));
+        }
+        RoleReason::HigherTerm { from: sender, handed_to: None, .. } if from == to => {
+            return plain(tr!("{node} hears of term {term} from {sender}, and moves to that term"));
+        }
+        RoleReason::HigherTerm { from: sender, handed_to: None, .. } => {
+            return plain(tr!("{node} hears of term {term} from {sender}, and becomes a follower"));
+        }
+        RoleReason::ElectionTimeout if from == to => {
+            return plain(tr!("{node} has not won in time, so it starts a new election in term {term}"));
+        }
+        // The number of voters heard would mislead: it includes some that have fallen silent since.
+        RoleReason::QuorumLost { .. } => {
+            let reason = tr!("It no longer hears from enough servers that can vote.");
+            return detailed(tr!("{node} steps down in term {term}"), reason);
+        }
+        RoleReason::ElectionTimeout => tr!("Its election timer has run out."),
+        RoleReason::PreVoteWon { votes, .. } => {
+            trn!("It has 1 pre-vote, which is enough.", "It has {votes} pre-votes, which is enough.", votes)
+        }
+        RoleReason::HigherTerm { handed_to: Some(heir), .. } => {
+            tr!("It told {heir} to take over, and that began term {term}.")
+        }
+        RoleReason::LeaderDiscovered { leader } => {
+            tr!("It has heard from {leader}, the leader of that term.")
+        }
+        RoleReason::Removed { index } => {
+            tr!("Entry {index} removes it from the voters, and is now committed.")
+        }
+        RoleReason::WriteFailed => tr!("A write to its disk has failed."),
+        RoleReason::TimeoutNow { leader } => tr!("{leader} has told it to take over."),
+    };
+    let change = match to {
+        _ if from == to => tr!("{node} moves to term {term}"),
+        RoleName::Follower => tr!("{node} becomes a follower in term {term}"),
+        RoleName::PreCandidate => tr!("{node} becomes a pre-candidate in term {term}"),
+        RoleName::Candidate => tr!("{node} becomes a candidate in term {term}"),
+        RoleName::Leader => tr!("{node} becomes the leader of term {term}"),
+    };
+    detailed(change, reason)
+}
+
+/// Says how a follower's entry differs from the leader's.
+fn conflict(index: Index, own_term: Term, other_term: Term) -> String {
+    tr!("Its entry {index} is from term {own_term}, but the leader's is from term {other_term}.")
+}
+
+fn commit_learnt(node: NodeId, to: Index, leader_commit: Index, verified: Index) -> Sentence {
+    // Only a run without the rule commits further than the logs are known to match.
+    if to > verified {
+        return detailed(
+            tr!("{node} takes its log to be committed up to entry {to}"),
+            tr!("But the leader's message does not show that the logs match that far."),
+        );
+    }
+    let brief = tr!("{node} learns that its log is committed up to entry {to}");
+    if leader_commit <= verified {
+        return plain(brief);
+    }
+    let limit = tr!(
+        "The leader has committed up to entry {leader_commit}, but this message shows a match only up to entry \
+         {verified}."
+    );
+    detailed(brief, limit)
+}
+
+fn configuration_in_use(node: NodeId, index: Index, configuration: &Configuration) -> Sentence {
+    let brief = if index == Index::ZERO {
+        tr!("{node} uses the list of members with which it began")
+    } else {
+        tr!("{node} uses the list of members in entry {index}")
+    };
+    let count = configuration.voters().len();
+    if count == 0 {
+        return plain(brief);
+    }
+    let voters = names(configuration.voters());
+    let details = if configuration.is_joint() {
+        tr!(
+            "Raft now asks for two majorities, one of the old voters ({old_voters}) and one of the new voters \
+             ({voters}).",
+            old_voters = names(configuration.outgoing())
+        )
+    } else {
+        trn!("The only voter is {voters}.", "The voters are {voters}.", count)
+    };
+    detailed(brief, details)
 }
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{EntryId, Index, Term, VoteRefusal};
+    use mini_raft_core::raft::EntryId;
 
     use super::*;
 
@@ -300,8 +356,8 @@ mod tests {
         );
         assert_eq!(
             fact.whole(),
-            "node-2 does not vote for node-4 in term 6: its log is more up-to-date (it ends with entry 17 of term 5, \
-             the candidate's with entry 19 of term 4)."
+            "node-2 does not vote for node-4 in term 6, because its own log is more up-to-date. The log of node-2 \
+             ends with entry 17 of term 5, and the log of node-4 with entry 19 of term 4."
         );
     }
 
@@ -321,11 +377,11 @@ mod tests {
         };
         assert_eq!(
             higher(RoleName::Follower, RoleName::Follower),
-            "node-1 moves to term 7 and keeps its role: node-3 is in term 7, which is higher."
+            "node-1 hears of term 7 from node-3, and moves to that term."
         );
         assert_eq!(
             higher(RoleName::Leader, RoleName::Follower),
-            "node-1 becomes a follower in term 7: node-3 is in term 7, which is higher."
+            "node-1 hears of term 7 from node-3, and becomes a follower."
         );
     }
 
@@ -342,7 +398,7 @@ mod tests {
         );
         assert_eq!(
             fact.whole(),
-            "node-1 commits entry 14: it counts the copies of node-1, node-2 and node-4, and needs 3."
+            "node-1 commits entry 14. It counts 3 copies of entry 14 (on node-1, node-2 and node-4), and needs at least 3."
         );
     }
 }

@@ -49,9 +49,9 @@ pub(crate) fn message(from: &Endpoint, payload: &NetworkPayload, meaning: Option
     }
 }
 
-/// Says that a follower sends a ReadIndex.
+/// Says that a follower sends a ReadIndex, as a clause.
 pub(super) fn asks_for_read_index(follower: impl Display, leader: impl Display) -> String {
-    tr!("{follower} asks {leader} which entries the read must include.")
+    tr!("{follower} asks {leader} which entries the read must include")
 }
 
 /// Describes a server's answer to a client. A leader also refuses requests, for example while it hands over.
@@ -152,7 +152,7 @@ fn peer(message: &Message, meaning: Option<AppendAnswer>) -> String {
                 index = reply.match_index
             )
         }
-        Body::ReadIndex(_) => asks_for_read_index(from, to),
+        Body::ReadIndex(_) => full_stop(&asks_for_read_index(from, to)),
         Body::ReadIndexReply(reply) => match reply.read_index {
             Some(index) => {
                 tr!("{from} still leads. {to} may answer the read once it has applied entry {index}.")

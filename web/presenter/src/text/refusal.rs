@@ -14,14 +14,14 @@ pub(super) fn of_change(refusal: Refusal) -> String {
         Refusal::Transferring { to } => tr!("leadership is being handed to {to}"),
         Refusal::TooMuchUncommitted => tr!("too much waits to be committed"),
         Refusal::ChangeUnderWay => {
-            tr!("another change is not finished, or it has not committed in its term yet")
+            tr!("another change is not finished, or it has committed no entry of its own term yet")
         }
-        Refusal::BadChange => tr!("it changes nothing, names a server twice, or leaves no voter"),
+        Refusal::BadChange => tr!("the change does nothing, names a server twice, or leaves no voter"),
         Refusal::CatchUpTooSlow => tr!("the new servers did not catch up in time"),
         Refusal::MajorityMissing { missing } => {
             let names: Vec<String> = missing.as_slice().iter().map(ToString::to_string).collect();
             let servers = enumerated(&names);
-            tr!("there would be no majority: {servers} did not answer, or lost the disk")
+            tr!("there would be no majority without {servers}, which did not answer or lost a disk")
         }
     }
 }
@@ -31,7 +31,7 @@ pub(super) fn of_transfer(why: TransferFailure) -> String {
     match why {
         TransferFailure::NotLeader => tr!("it is not the leader"),
         TransferFailure::BadTarget => tr!("the target is not another voter, or it lost its disk"),
-        TransferFailure::TookTooLong => tr!("it took longer than an election timeout"),
+        TransferFailure::TookTooLong => tr!("the handover took longer than an election timeout"),
         TransferFailure::Superseded => tr!("another server was chosen in the meantime"),
     }
 }

@@ -8,7 +8,7 @@ use mini_raft_course::what_if::ballot::Ballot;
 use super::{TWO_MAJORITIES, clauses, names, sentences, vote};
 use crate::analysis::sides::Power;
 use crate::analysis::tally::{Answer, Count, Quorum, Voters, majority_of};
-use crate::analysis::votes::{Elected, Vote, Votes, would_miss};
+use crate::analysis::votes::{Elected, NoVote, Vote, Votes, would_miss};
 use crate::{t, tr, trn};
 
 /// Returns the tag that tells the two counts of a change of members apart.
@@ -68,7 +68,9 @@ fn share_of(count: &Count) -> String {
 /// Says why a count is not enough yet.
 pub fn lack(counts: &[Count]) -> String {
     match counts {
-        [count] => tr!("It has {yes}, and needs {needed}.", yes = count.yes(), needed = count.needed),
+        [count] => {
+            tr!("It has {yes} of the {needed} that it needs.", yes = count.yes(), needed = count.needed)
+        }
         _ => TWO_MAJORITIES.to_string(),
     }
 }
@@ -91,6 +93,25 @@ pub fn so_far(candidate: impl Display, count: usize, needed: usize) -> String {
     )
 }
 
+/// Says how many votes or pre-votes a candidate has counted. While the members change, as many as `needed` may still be
+/// too few, so it never says that they are enough.
+pub(super) fn counted(votes: u32, needed: u32, pre_vote: bool) -> String {
+    match (votes < needed, pre_vote) {
+        (true, false) => tr!("It has {votes} of the {needed} votes that it needs."),
+        (true, true) => tr!("It has {votes} of the {needed} pre-votes that it needs."),
+        (false, false) => trn!(
+            "It now has 1 vote, and needs at least {needed}.",
+            "It now has {votes} votes, and needs at least {needed}.",
+            votes
+        ),
+        (false, true) => trn!(
+            "It now has 1 pre-vote, and needs at least {needed}.",
+            "It now has {votes} pre-votes, and needs at least {needed}.",
+            votes
+        ),
+    }
+}
+
 /// Says that a candidate wins with this many votes.
 pub fn won(node: impl Display, term: Term, votes: usize) -> String {
     trn!(
@@ -105,7 +126,9 @@ pub fn votes(votes: &Votes) -> String {
     let counted = votes.counted();
     let count = counted.len();
     let voters = names(&counted);
-    let has = if votes.pre_vote {
+    let has = if count == 0 {
+        tr!("No vote for it is counted yet.")
+    } else if votes.pre_vote {
         trn!("It has 1 pre-vote ({voters}).", "It has {count} pre-votes ({voters}).", count)
     } else {
         trn!("It has 1 vote ({voters}).", "It has {count} votes ({voters}).", count)
@@ -114,10 +137,13 @@ pub fn votes(votes: &Votes) -> String {
     if votes.is_joint {
         all.push(TWO_MAJORITIES.to_string());
     }
+    let mut missing = votes.missing();
     if votes.votes.contains(&(votes.node, Vote::NotOnDisk)) {
+        // It asks the others only after that.
+        missing.remove(&NoVote::Awaited);
         all.push(tr!("Its own vote is not on its disk yet."));
     }
-    sentences(all.into_iter().chain(vote::missing(&votes.missing())))
+    sentences(all.into_iter().chain(vote::missing(&missing)))
 }
 
 /// Says with which votes a leader has won.

@@ -1,6 +1,7 @@
 //! Why a server gives or refuses its vote: as a tag, and as sentences.
 
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use mini_raft_core::raft::{EntryId, NodeId, Term, VoteRefusal};
@@ -136,39 +137,31 @@ pub fn missing(missing: &Missing) -> Vec<String> {
 fn missing_because(why: NoVote, voters: &[NodeId]) -> String {
     let count = voters.len();
     let servers = names(voters);
+    if let Some(reason) = shared_reason(why, count) {
+        return trn!("{servers} refuses, because {reason}.", "{servers} refuse, because {reason}.", count);
+    }
     match why {
-        NoVote::MoreUpToDate => trn!(
-            "{servers} refuses: its log is more up-to-date.",
-            "{servers} refuse: their logs are more up-to-date.",
-            count
-        ),
-        NoVote::AlreadyVoted => trn!(
-            "{servers} refuses: it has already voted.",
-            "{servers} refuse: they have already voted.",
-            count
-        ),
-        NoVote::LaterTerm => trn!(
-            "{servers} refuses: it is in a later term.",
-            "{servers} refuse: they are in a later term.",
-            count
-        ),
-        NoVote::HasLeader => {
-            trn!("{servers} refuses: it has a leader.", "{servers} refuse: they have a leader.", count)
-        }
-        NoVote::KeepsLease => trn!(
-            "{servers} refuses: it keeps a leader's lease.",
-            "{servers} refuse: they keep a leader's lease.",
-            count
-        ),
-        NoVote::LostDisk => {
-            trn!("{servers} refuses: it lost its disk.", "{servers} refuse: they lost their disks.", count)
-        }
-        NoVote::Refused => tr!("Refused by {servers}."),
         NoVote::Awaited => tr!("No answer yet from {servers}."),
         NoVote::Down => server::are_down(voters),
         NoVote::Paused => server::are_paused(voters),
         NoVote::CutOff => trn!("{servers} is cut off from it.", "{servers} are cut off from it.", count),
+        _ => tr!("Refused by {servers}."),
     }
+}
+
+/// Says why this many voters refuse, as a clause. `None` if they have not refused, or if the reason is forgotten.
+fn shared_reason(why: NoVote, count: usize) -> Option<String> {
+    Some(match why {
+        NoVote::MoreUpToDate => trn!("its log is more up-to-date", "their logs are more up-to-date", count),
+        NoVote::AlreadyVoted => trn!("it has already voted", "they have already voted", count),
+        NoVote::LaterTerm => trn!("it is in a later term", "they are in a later term", count),
+        NoVote::HasLeader => {
+            trn!("it still knows an active leader", "they still know an active leader", count)
+        }
+        NoVote::KeepsLease => trn!("it keeps a leader's lease", "they keep a leader's lease", count),
+        NoVote::LostDisk => trn!("it has lost its disk", "they have lost their disks", count),
+        NoVote::Refused | NoVote::Awaited | NoVote::Down | NoVote::Paused | NoVote::CutOff => return None,
+    })
 }
 
 /// Like [`missing`], for a card that has room for counts but not for names. It gives only the reasons that last.
@@ -177,14 +170,19 @@ pub fn missing_briefly(missing: &Missing) -> Vec<String> {
     lasting.filter_map(|(why, voters)| briefly(*why, voters.len())).collect()
 }
 
-/// Says that one voter has refused, and why.
-pub fn refused(voter: NodeId, why: &VoteRefusal) -> String {
-    tr!("{voter} refused: {reason}.", reason = reason(why))
-}
-
-/// Says that one voter would refuse, and why.
-pub fn would_refuse(voter: NodeId, why: &VoteRefusal) -> String {
-    tr!("{voter} would refuse: {reason}.", reason = reason(why))
+/// Says who would refuse and why, in one sentence for each reason.
+pub fn would_refuse(refusals: impl Iterator<Item = (NodeId, VoteRefusal)>) -> String {
+    let mut groups = BTreeMap::new();
+    for (voter, why) in refusals {
+        groups.entry(NoVote::from(why)).or_insert((why, Vec::new())).1.push(voter);
+    }
+    sentences(groups.into_iter().map(|(kind, (why, voters))| {
+        let reason = match voters[..] {
+            [voter] => reason(voter, &why),
+            _ => shared_reason(kind, voters.len()).unwrap_or_default(),
+        };
+        tr!("{servers} would refuse, because {reason}.", servers = names(&voters))
+    }))
 }
 
 /// Describes a voter's answer as a clause.
@@ -232,26 +230,44 @@ pub fn too_many_refused(examples: &str) -> String {
     format!("Too many servers must have had a more up-to-date log by then, such as {examples}.")
 }
 
-/// Says why one voter refuses, with the values that it has compared, as a clause.
-pub(super) fn reason(why: &VoteRefusal) -> String {
-    match why {
-        VoteRefusal::LogNotUpToDate { ours, theirs } => {
-            let ours = log_end(*ours);
-            let theirs = log_end(*theirs);
-            tr!("its log is more up-to-date (it ends with {ours}, the candidate's with {theirs})")
+/// Says why one voter refuses, as a clause.
+pub(super) fn reason(voter: NodeId, why: &VoteRefusal) -> String {
+    match *why {
+        // Only a run that compares the lengths alone refuses such a log.
+        VoteRefusal::LogNotUpToDate { ours, theirs } if ours < theirs => tr!("its own log is longer"),
+        VoteRefusal::LogNotUpToDate { .. } => tr!("its own log is more up-to-date"),
+        VoteRefusal::AlreadyVoted { voted_for } if voted_for == voter => {
+            tr!("it has already voted for itself in this term")
         }
         VoteRefusal::AlreadyVoted { voted_for } => {
             tr!("it has already voted for {voted_for} in this term")
         }
-        VoteRefusal::StaleTerm { current_term } => tr!("it is in a later term, {current_term}"),
-        VoteRefusal::LeaderAlive { leader } => {
-            tr!("it has a leader, {leader}, and heard from it just now")
-        }
-        VoteRefusal::LeaseKept { .. } => {
-            tr!("it keeps a leader's lease, so it ignores candidates for now")
-        }
+        VoteRefusal::StaleTerm { current_term } => tr!("it has already reached term {current_term}"),
+        VoteRefusal::LeaderAlive { leader } if leader == voter => tr!("it is the leader itself"),
+        VoteRefusal::LeaderAlive { leader } => tr!("it has just heard from its leader, {leader}"),
+        VoteRefusal::LeaseKept { .. } => tr!("it has promised a leader to ignore candidates for now"),
         VoteRefusal::LostDisk => tr!("it lost its disk and may have voted for somebody else"),
     }
+}
+
+/// Says how the logs of a voter and of a candidate end.
+pub(super) fn both_logs(voter: NodeId, candidate: NodeId, ours: EntryId, theirs: EntryId) -> String {
+    if ours == theirs {
+        return if ours == EntryId::ZERO {
+            tr!("Both logs are empty.")
+        } else {
+            tr!("Both logs end with {entry}.", entry = log_end(ours))
+        };
+    }
+    if ours == EntryId::ZERO || theirs == EntryId::ZERO {
+        let (empty, other) = if ours == EntryId::ZERO { (voter, candidate) } else { (candidate, voter) };
+        return tr!("{other} has entries, and {empty} has none.");
+    }
+    tr!(
+        "The log of {voter} ends with {ours}, and the log of {candidate} with {theirs}.",
+        ours = log_end(ours),
+        theirs = log_end(theirs)
+    )
 }
 
 /// Says what a voter has answered after it compared two logs. The winner's log may have grown since.
@@ -265,11 +281,16 @@ pub fn comparison(voter: NodeId, candidate: NodeId, is_granted: bool, pre_vote: 
 
 /// Gives the values of that comparison.
 pub fn log_ends(ours: EntryId, theirs: EntryId) -> String {
-    tr!(
-        "Its own log ended with {ours}, the candidate's with {theirs}.",
-        ours = log_end(ours),
-        theirs = log_end(theirs)
-    )
+    match (ours == EntryId::ZERO, theirs == EntryId::ZERO) {
+        (true, true) => tr!("Both logs were empty."),
+        (true, false) => tr!("Its own log was empty."),
+        (false, true) => tr!("The candidate's log was empty."),
+        (false, false) => tr!(
+            "Its own log ended with {ours}, the candidate's with {theirs}.",
+            ours = log_end(ours),
+            theirs = log_end(theirs)
+        ),
+    }
 }
 
 /// Tells a student who is the voter the rule about logs, with the ends of the two logs.

@@ -41,19 +41,22 @@ pub fn ballot(ballot: &Ballot) -> String {
     let count = granted.len();
     let needed = ballot.needed;
     let voters = names(&granted);
-    let votes = trn!(
-        "It would get 1 vote ({voters}) and needs {needed}.",
-        "It would get {count} votes ({voters}) and needs {needed}.",
-        count
-    );
+    let votes = match count {
+        0 => tr!("It would get no vote."),
+        _ => trn!(
+            "It would get 1 vote ({voters}) and needs {needed}.",
+            "It would get {count} votes ({voters}) and needs {needed}.",
+            count
+        ),
+    };
     let mut all = vec![answer.to_owned(), votes];
     if !ballot.could_win && count >= needed {
         all.push(TWO_MAJORITIES.to_string());
     }
-    all.extend(ballot.refused().map(|(voter, why)| vote::would_refuse(voter, &why)));
+    all.push(vote::would_refuse(ballot.refused()));
     if let Some((term, refused)) = &ballot.first_try {
         all.push(tr!("But its first try, in term {term}, would fail."));
-        all.extend(refused.iter().map(|(voter, why)| vote::would_refuse(*voter, why)));
+        all.push(vote::would_refuse(refused.iter().copied()));
         all.push(tr!("In a new term, it would win."));
     }
     let mut absent = would_miss(ballot);
@@ -76,26 +79,24 @@ pub fn once_back(world: &World, machine: &Machine) -> String {
 pub fn crash_loss(loss: &CrashLoss, may_cite_rule: bool) -> String {
     let mut all = Vec::new();
     if let Some((first, last)) = loss.entries {
-        all.push(format!("From its log: {}, not on its disk yet.", entries(first, last)));
+        let verb = if first == last { "is" } else { "are" };
+        all.push(format!("It would lose {}, which {verb} not on its disk yet.", entries(first, last)));
     }
-    if let Some((candidate, term)) = loss.vote {
-        all.push(format!("Its vote for {candidate} in term {term}."));
+    if let Some((_, term)) = loss.vote {
+        all.push(format!("It would forget its vote in term {term}."));
     } else if let Some((term, kept)) = loss.term {
-        all.push(format!("Its term: it is in term {term}, and its disk has term {kept}."));
+        all.push(format!("It would go back from term {term} to term {kept}, which its disk still has."));
     }
     if let Some((first, last)) = loss.returns {
-        all.push(format!("Entries that it removed would return to its log: {}.", entries(first, last)));
+        all.push(format!("It would get back its old {}, which it has just removed.", entries(first, last)));
     }
     if all.is_empty() {
-        return "Nothing that it must remember: its term, its vote and its log are on its disk. It learns its role, its \
-                commit index and its state machine again."
+        return "Nothing that it must remember. Its term, its vote and its log are on its disk. After a restart, it \
+                learns again what is committed, and rebuilds its data."
             .to_owned();
     }
     if may_cite_rule {
-        all.push(
-            "No other server relies on this: messages that depend on a write wait until it is on disk."
-                .to_owned(),
-        );
+        all.push("No other server relies on this, because it promises only what is on its disk.".to_owned());
     }
     sentences(all)
 }
@@ -126,9 +127,8 @@ mod tests {
         });
         assert_eq!(
             answer,
-            "No. It would get 1 vote (node-1) and needs 3. node-0 would refuse: its log is more up-to-date \
-             (it ends with entry 9 of term 2, the candidate's with entry 7 of term 2). node-2 is down. node-3 and \
-             node-4 are cut off from it."
+            "No. It would get 1 vote (node-1) and needs 3. node-0 would refuse, because its own log is more \
+             up-to-date. node-2 is down. node-3 and node-4 are cut off from it."
         );
     }
 
@@ -142,8 +142,8 @@ mod tests {
         };
         assert_eq!(
             crash_loss(&loss, true),
-            "From its log: entries 5 to 6, not on its disk yet. Its vote for node-3 in term 4. \
-             No other server relies on this: messages that depend on a write wait until it is on disk."
+            "It would lose entries 5 to 6, which are not on its disk yet. It would forget its vote in term 4. \
+             No other server relies on this, because it promises only what is on its disk."
         );
         assert!(crash_loss(&CrashLoss::default(), true).starts_with("Nothing that it must remember"));
     }

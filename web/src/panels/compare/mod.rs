@@ -20,7 +20,7 @@ const SIDES: [&str; 2] = ["A", "B"];
 
 /// Says how to read the logs.
 const LEGEND: &str =
-    "Each node is a leader, a follower or a candidate. The small number of an entry is its term.";
+    "Each server is a leader, a follower or a candidate. The small number of an entry is its term.";
 
 /// The dialog. It is open while the session compares two branches.
 #[component]
@@ -118,9 +118,11 @@ fn contents(view: &CompareView) -> impl IntoView + use<> {
 /// Describes the first difference between the logs.
 fn about(first: Option<&Difference>) -> String {
     match first {
-        None => "The logs are the same.".to_owned(),
+        None => "Each server has the same log in A as in B.".to_owned(),
         Some(Difference { node, index, entries: [ours, theirs] }) => {
-            format!("The first difference is entry {index} of node-{node}: {ours} in A, {theirs} in B.")
+            format!(
+                "The first difference is entry {index} of node-{node}. In A, it {ours}. In B, it {theirs}."
+            )
         }
     }
 }

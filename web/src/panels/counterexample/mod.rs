@@ -63,11 +63,12 @@ pub fn Counterexample() -> impl IntoView {
 #[component]
 fn Card(card: ExplanationCardView) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let ExplanationCardView { title, at, lines, begins_in_english, show_msg } = card;
+    let ExplanationCardView { title, at, lines, labels, begins_in_english, show_msg } = card;
     let go = move |_| dispatcher.send(show_msg.clone());
     let lines = lines.into_iter().enumerate().map(|(position, line)| {
         let is_english = begins_in_english && position == 0;
-        view! { <span lang=is_english.then_some("en")>{sentence(line)}</span> }
+        let label = labels.get(position).map(|label| view! { <b>{*label}</b>" " });
+        view! { <span lang=is_english.then_some("en")>{label}{sentence(line)}</span> }
     });
     view! {
         <li>

@@ -160,6 +160,11 @@ fn Explanation(why: Signal<Why>, known: Memo<TermIds>) -> impl IntoView {
         let label = (!label.is_empty()).then(|| view! { <small class="why-label">{label}</small> });
         (!words.is_empty()).then(|| view! { <p>{label}{explained_except(&known.read(), &words)}</p> })
     };
+    let moments = Memo::new(move |_| why.read().moments.clone());
+    let moments = move || {
+        let line = |(at, words): (String, String)| view! { <p><strong>{at}</strong>" "{explained_except(&known.read(), &words)}</p> };
+        moments.get().into_iter().map(line).collect_view()
+    };
     let rule = Memo::new(move |_| why.read().rule);
     let event = Memo::new(move |_| why.read().event);
     let known_before_rule = Memo::new(move |_| terms_of(&known.read(), &words.read()));
@@ -174,7 +179,7 @@ fn Explanation(why: Signal<Why>, known: Memo<TermIds>) -> impl IntoView {
             view! { <p class="why-event"><EventButton event text="See how it came about".to_owned()/></p> }
         })
     };
-    (answer, rule, event)
+    (answer, moments, rule, event)
 }
 
 /// The chain of causes of an event, rule by rule, back to its origin.

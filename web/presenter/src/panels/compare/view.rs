@@ -229,13 +229,13 @@ fn first_difference(ours: &Log, theirs: &Log) -> Option<u64> {
     (our_last != their_last).then(|| our_last.min(their_last).0 + 1)
 }
 
-/// Describes the entry at this index of a node's log.
+/// Describes the entry at this index of a node's log, in the words that follow "it".
 fn entry_at(world: &World, node: u32, index: u64) -> String {
     let log = world.machine(NodeId(node)).map(log_of);
     match log.and_then(|log| log.get(Index(index))) {
-        Some(entry) => format!("{} of term {}", text::payload_label(&entry.payload), entry.term),
-        None if log.is_some_and(|log| log.snapshot_id().index.0 >= index) => "a snapshot".to_owned(),
-        None => "nothing".to_owned(),
+        Some(entry) => format!("is “{}” from term {}", text::payload_label(&entry.payload), entry.term),
+        None if log.is_some_and(|log| log.snapshot_id().index.0 >= index) => "is in a snapshot".to_owned(),
+        None => "does not exist".to_owned(),
     }
 }
 
@@ -276,7 +276,7 @@ mod tests {
         let view = compare_view_of(one.world(), other.world());
         let first = view.first.expect("they differ");
         assert_eq!((first.node, first.index), (0, 3));
-        assert_eq!(first.entries, ["nothing".to_owned(), "city = Bergen of term 1".to_owned()]);
+        assert_eq!(first.entries, ["does not exist".to_owned(), "is “city = Bergen” from term 1".to_owned()]);
         let city = view.keys.first().expect("a key");
         assert_eq!((&*city.key, city.differs_on()), ("city", Some(0)));
         assert_eq!(

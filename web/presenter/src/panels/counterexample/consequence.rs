@@ -14,15 +14,18 @@ pub(super) fn behaviour(rule: Rule, node: &str) -> [String; 2] {
             [tr!("{node} sends a message that relies on a vote which is not on its disk yet."), waits]
         }
         Rule::VotesOfCurrentTerm => {
-            [String::new(), tr!("{node} ignores this vote: it is from an earlier term.")]
+            [String::new(), tr!("{node} ignores this vote, because it is from an earlier term.")]
         }
-        Rule::PreVoteIsNoVote => [String::new(), tr!("{node} does not count it: it is only a pre-vote.")],
+        Rule::PreVoteIsNoVote => {
+            [String::new(), tr!("{node} does not count this answer, because it is only a pre-vote.")]
+        }
         Rule::StalePreVoteAnswered => {
             [tr!("{node} does not answer a request of an old term."), String::new()]
         }
-        Rule::PreVoteSetsNoTimer => {
-            [tr!("{node} still waits: each request for a pre-vote has reset its timer."), String::new()]
-        }
+        Rule::PreVoteSetsNoTimer => [
+            tr!("{node} still waits, because each request for a pre-vote has reset its timer."),
+            String::new(),
+        ],
         Rule::StaleTermRejected => [tr!("{node} obeys a leader of an old term."), refuses],
         Rule::TermNeverDecreases => [String::new(), refuses],
         Rule::HigherTermAdopted => [
@@ -38,11 +41,23 @@ pub(super) fn behaviour(rule: Rule, node: &str) -> [String; 2] {
             [String::new(), tr!("{node} commits only as far as the logs are known to be the same.")]
         }
         Rule::MatchIsProven => [String::new(), tr!("{node} counts only the copies that were confirmed.")],
+        Rule::MatchIsCompared => {
+            [String::new(), tr!("{node} confirms only the entries that it has compared with the leader's.")]
+        }
+        Rule::SnapshotKeepsMatching => {
+            [tr!("{node} installs a snapshot, and removes the matching entries after it."), String::new()]
+        }
+        Rule::SnapshotDropsConflict => {
+            [String::new(), tr!("{node} installs the snapshot, and removes its entries that do not match.")]
+        }
+        Rule::SnapshotCarriesConfiguration => {
+            [tr!("{node} has a snapshot that does not say who the members are."), String::new()]
+        }
         Rule::CommitMajority => [String::new(), tr!("{node} waits for a majority.")],
         Rule::AckAfterSync | Rule::LeaderCountsAfterSync | Rule::WriteMatchedById => [String::new(), waits],
         Rule::TermBeforeEntries => [
             tr!("{node} has written entries to its disk without the term that came with them."),
-            String::new(),
+            tr!("{node} has that term on its disk too."),
         ],
         Rule::ReadNeedsQuorum => [tr!("{node} answers the read at once."), asks],
         Rule::ReadNeedsOwnTermCommit => {
@@ -59,19 +74,20 @@ pub(super) fn behaviour(rule: Rule, node: &str) -> [String; 2] {
         Rule::ChangeAfterOwnTermCommit => {
             [tr!("{node} changes the members before it has committed anything in its term."), String::new()]
         }
-        Rule::ConfigurationRollsBack => {
-            [tr!("{node} keeps using a configuration whose entry it has removed."), String::new()]
-        }
+        Rule::ConfigurationRollsBack => [
+            tr!("{node} keeps using a configuration whose entry it has removed."),
+            tr!("{node} goes back to the previous configuration."),
+        ],
         Rule::RemovedLeaderNotCounted | Rule::LearnersNotCounted => {
             [String::new(), tr!("{node} counts only the voters.")]
         }
         Rule::AnswersOfThisMembership => [tr!("{node} treats an old answer as a new one."), String::new()],
         Rule::LearnersVoteWhenAsked => {
-            [tr!("{node} does not answer a candidate: its own log gives it no vote."), String::new()]
+            [tr!("{node} does not answer a candidate, because its own log gives it no vote."), String::new()]
         }
         Rule::SnapshotCarriesSessions => [
             tr!("{node} has a snapshot that does not say which requests are done."),
-            tr!("{node} has that in its snapshot."),
+            tr!("{node} has a snapshot that says which requests are done."),
         ],
         Rule::WriteFailureStops => {
             [tr!("{node} goes on after a write to its disk has failed."), String::new()]
@@ -82,7 +98,7 @@ pub(super) fn behaviour(rule: Rule, node: &str) -> [String; 2] {
         ],
         Rule::ExpiredRequestRefused => [
             tr!("{node} applies a request whose session has expired."),
-            tr!("{node} refuses it: it may have been applied before."),
+            tr!("{node} refuses the request, because it may have been applied before."),
         ],
         Rule::RequestAppliedOnce => [
             tr!("{node} applies a repeated request a second time."),
@@ -97,12 +113,12 @@ pub(super) fn why_harmless(rule: Rule) -> Option<&'static str> {
     // Without such a rule, the cluster stops for good (`Liveness`) or for a while (`Pace`).
     if matches!(rule.breaks(), Breaks::Liveness | Breaks::Pace) {
         Some(t!(
-            "Nobody gets a wrong answer: this rule only keeps the cluster moving. Other rules keep it safe."
+            "Nobody gets a wrong answer, because this rule only keeps the cluster moving. Other rules keep it safe."
         ))
     } else if rule == Rule::SnapshotDropsConflict {
         // The log ends as it did before the snapshot, so elections go as if the snapshot had been lost.
         Some(t!(
-            "Nobody gets a wrong answer: no later leader has these entries, so they are never applied. But the \
+            "Nobody gets a wrong answer. No later leader has these entries, so they are never applied. But the \
              server cannot win an election until the next entry replaces them."
         ))
     } else {

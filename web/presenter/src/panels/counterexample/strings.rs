@@ -1,7 +1,7 @@
 //! The texts of the card.
 
 use mini_raft_core::kv::Outcome;
-use mini_raft_core::raft::{AppendOutcome, Body, Fact, Rule};
+use mini_raft_core::raft::{AppendOutcome, Body, Fact, Index, Rule};
 use mini_raft_core::scenario::{Check, LeaderIs};
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
@@ -33,7 +33,7 @@ pub(super) fn stuck(missing: Option<&Check>) -> String {
 }
 
 /// Stands for the event in a run in which nothing happens at this point.
-pub(super) const NOTHING: Phrase = phrase!("nothing happens, or it happens later.");
+pub(super) const NOTHING: Phrase = phrase!("Nothing happens, or it happens later.");
 
 /// Describes an event with the values that its usual sentence leaves out: two runs may differ only in them.
 pub(super) fn in_detail(event: &Event) -> String {
@@ -43,7 +43,7 @@ pub(super) fn in_detail(event: &Event) -> String {
             _ => String::new(),
         },
         EventKind::Fact(Fact::ReadByLease { lease_until, .. }) => {
-            tr!("It ends at {moment}.", moment = text::moment(*lease_until))
+            tr!("The lease ends at {moment}.", moment = text::moment(*lease_until))
         }
         EventKind::Apply { outcome: Some(Outcome::Expired(now)), .. } => {
             tr!("It thinks that the time is {now}.")
@@ -61,17 +61,25 @@ pub(super) fn in_detail(event: &Event) -> String {
 
 fn detail_of(body: &Body) -> String {
     match body {
+        Body::AppendEntries(append) if append.prev_log.index == Index::ZERO => {
+            tr!("The message begins at the start of the log.")
+        }
         Body::AppendEntries(append) => {
-            tr!("It asks whether the log has entry {index}.", index = append.prev_log.index)
+            tr!("The message builds on entry {index}.", index = append.prev_log.index)
         }
         Body::AppendEntriesReply(reply) => match reply.outcome {
-            AppendOutcome::Success { match_index } => {
-                tr!("It confirms the log up to entry {match_index}.")
+            AppendOutcome::Success { match_index } if match_index > Index::ZERO => {
+                tr!("The message confirms the log up to entry {match_index}.")
             }
-            AppendOutcome::Failure { .. } => String::new(),
+            _ => String::new(),
         },
         Body::InstallSnapshot(install) => {
-            trn!("It has 1 byte.", "It has {count} bytes.", install.data.len(), count = install.data.len())
+            trn!(
+                "The message has 1 byte.",
+                "The message has {count} bytes.",
+                install.data.len(),
+                count = install.data.len()
+            )
         }
         _ => String::new(),
     }
@@ -79,8 +87,10 @@ fn detail_of(body: &Body) -> String {
 
 /// Describes what happens only later.
 pub(super) fn later(event: &Event) -> String {
-    // Translators: The event is a whole sentence.
-    tr!("only at {moment}, {event}", moment = text::moment(event.at), event = text::event(event))
+    text::sentences([
+        text::event(event),
+        tr!("But that happens only later, at {moment}.", moment = text::moment(event.at)),
+    ])
 }
 
 /// Describes a promise: a vote, an acknowledgement, a commit, or an answer to a client.
@@ -97,12 +107,12 @@ pub(super) fn promise(made: &Event) -> String {
                     )
                 }
                 Body::AppendEntriesReply(reply) => match reply.outcome {
-                    AppendOutcome::Success { match_index } => tr!(
+                    AppendOutcome::Success { match_index } if match_index > Index::ZERO => tr!(
                         "{follower} promises {leader} that it has the log on disk up to entry {match_index}.",
                         follower = message.from,
                         leader = message.to
                     ),
-                    AppendOutcome::Failure { .. } => text::event(made),
+                    _ => text::event(made),
                 },
                 _ => text::event(made),
             },
@@ -119,11 +129,9 @@ pub(super) fn promise(made: &Event) -> String {
 /// Returns the rules, in words.
 pub fn rules(rules: &[Rule]) -> String {
     match rules {
-        [rule] => tr!(
-            "The rule says no: {rule} ({section})",
-            rule = translate(rule.about()),
-            section = translate(rule.section())
-        ),
+        [rule] => {
+            tr!("No. {rule} ({section})", rule = translate(rule.about()), section = translate(rule.section()))
+        }
         _ => text::sentences(rules.iter().map(|rule| translate(rule.about()))),
     }
 }

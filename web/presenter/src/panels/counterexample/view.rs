@@ -37,6 +37,8 @@ pub struct ExplanationCardView {
     pub title: &'static str,
     pub at: String,
     pub lines: Vec<String>,
+    /// The labels of the lines, if they have any.
+    pub labels: Vec<&'static str>,
     /// Whether the first line has the details of a violation, which are not translated.
     pub begins_in_english: bool,
     /// The `Msg` that leads there.
@@ -120,10 +122,8 @@ fn rule_card(rules: &[Rule], why: &Explanation) -> ExplanationCardView {
         title: t!("Here, the rule would have said no"),
         begins_in_english: false,
         at: text::moment(parted_at),
-        lines: vec![
-            tr!("Without it: {sentence}", sentence = without),
-            tr!("With it: {sentence}", sentence = with),
-        ],
+        lines: vec![without, with],
+        labels: vec![t!("Without the rule"), t!("With the rule")],
         show_msg: jump_to(why.without.as_ref(), parted_at),
     }
 }
@@ -160,6 +160,7 @@ fn promise_card(rules: &[Rule], why: &Explanation) -> ExplanationCardView {
         title: if made.is_some() { t!("So a server made a promise") } else { t!("What follows from that") },
         at: text::moment(made.map_or(parted_at, |made| made.at)),
         lines: made.map(strings::promise).into_iter().chain(consequences).collect(),
+        labels: Vec::new(),
         show_msg: jump_to(made, parted_at),
     }
 }
@@ -170,7 +171,10 @@ fn harm_card(rules: &[Rule], why: &Explanation) -> ExplanationCardView {
         Some(EventKind::Violation(violation)) => {
             vec![
                 stored_english::finding(&violation.detail),
-                tr!("This breaks a guarantee: {guarantee}.", guarantee = text::property(violation.property)),
+                tr!(
+                    "This breaks the guarantee “{guarantee}”.",
+                    guarantee = text::property(violation.property)
+                ),
             ]
         }
         _ => vec![strings::stuck(why.missing.as_ref())],
@@ -180,6 +184,7 @@ fn harm_card(rules: &[Rule], why: &Explanation) -> ExplanationCardView {
         title: strings::harm(why.broken.is_some(), why.is_visible()),
         at: text::moment(why.at),
         lines: harmed,
+        labels: Vec::new(),
         begins_in_english: why.broken.is_some(),
         show_msg: Msg::Counterexample(CounterexampleMsg::GoBefore),
     }
@@ -216,9 +221,7 @@ mod tests {
                 let why = explain(&scenario, aim).unwrap_or_else(|| panic!("{rule} goes wrong"));
                 let cards = cards(&[*rule], &why);
                 assert_eq!(cards.len(), 3, "{rule}");
-                let [without, with] =
-                    [0, 1].map(|line| cards[0].lines[line].split_once(':').map(|parts| parts.1));
-                assert_ne!(without, with, "{rule}");
+                assert_ne!(cards[0].lines[0], cards[0].lines[1], "{rule}");
                 let first = cards[0].lines.join(" ");
                 assert!(
                     !first.contains(strings::NOTHING.get()) && !first.contains("checksum"),

@@ -10,5 +10,10 @@ pub(crate) fn answers(
     selection: crate::msg::Selection,
 ) -> Vec<String> {
     let view = view::inspector_view_of(session.analysis(), session.past(), selection);
-    view.why.into_iter().chain(view.more).map(|why| why.answer).collect()
+    let with_events = |why: view::Why| {
+        crate::text::sentences(
+            [why.answer].into_iter().chain(why.moments.into_iter().map(|(_, event)| event)),
+        )
+    };
+    view.why.into_iter().chain(view.more).map(with_events).collect()
 }

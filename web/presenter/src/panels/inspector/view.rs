@@ -15,7 +15,7 @@ mod plain;
 mod what_if;
 
 use mini_raft_core::raft::{Clause, Index, NodeId, Term};
-use mini_raft_core::sim::World;
+use mini_raft_core::sim::{Event, World};
 use mini_raft_course::parts::{Part, Parts};
 
 pub use self::forecast::{Forecast, MessageDetails, message_details};
@@ -78,6 +78,8 @@ pub struct Why {
     pub label: &'static str,
     /// The answer, with the values behind it.
     pub answer: String,
+    /// The events that belong to the answer, each after its time, the earliest first.
+    pub moments: Vec<(String, String)>,
     pub rule: Option<Clause>,
     /// The number of the event behind the answer, if there is one and it is still remembered.
     pub event: Option<u64>,
@@ -217,6 +219,11 @@ impl Why {
     }
 }
 
+/// Returns a line of [`Why::moments`].
+fn moment(event: &Event) -> (String, String) {
+    (text::moment(event.at), text::event(event))
+}
+
 impl FieldView {
     fn new(name: impl Into<String>, value: impl ToString) -> FieldView {
         FieldView { name: name.into(), value: value.to_string(), ..FieldView::default() }
@@ -293,8 +300,14 @@ pub fn inspector_view_of(analysis: Analysis, past: Past, selection: Selection) -
     };
     let Some(view) = view else { return missing_view(selection) };
     // The explanation of a message already has its cause.
-    let related =
+    let mut related =
         if matches!(selection, Selection::Message(_)) { Vec::new() } else { related(world, past, selection) };
+    // The chain of an event may already begin with its only cause.
+    if let Some(first) = view.chain.as_ref().and_then(|chain| chain.steps.first())
+        && related.iter().filter(|(how, _)| *how == Relation::Cause).count() == 1
+    {
+        related.retain(|(_, event)| event.seq != first.event);
+    }
     let related = related
         .into_iter()
         .map(|(how, event)| RelatedView { event: event.seq, how, text: text::event(event) })

@@ -12,7 +12,7 @@ pub const NOTE: &str = "A leader is at work while a majority follows it. All fut
 
 /// Says at which moment the futures start, and how long they are.
 pub fn about(now: Micros, length: Micros) -> String {
-    format!("A thousand futures from {} on, {} of each.", moment(now), long(length))
+    format!("A thousand futures from {} on, each {} long.", moment(now), long(length))
 }
 
 /// Formats the length of a future: `3 s`, `1.5 s`.
@@ -36,18 +36,20 @@ pub(super) fn leaders(values: &[Measurement], all: usize, length: Micros) -> Str
     if values.len() == all && values.iter().all(|value| value.amount == 0) {
         return "A leader is at work now.".to_owned();
     }
-    within(values, all, length, ["have a leader", "has a leader", "has none", "have none"])
+    within(values, all, length, ["a leader is at work", "No leader is at work"])
 }
 
 /// Describes the time until the entry is committed.
 pub(super) fn commits(values: &[Measurement], futures: &Futures, lost: usize) -> String {
     let all = futures.known.len();
-    let [many, one] = ["commit", "commits"].map(|verb| format!("{verb} entry {}", futures.entry.index));
-    let summary = within(values, all, futures.span, [&many, &one, "does not", "do not"]);
+    let index = futures.entry.index;
+    let reached = format!("entry {index} is committed");
+    let missed = format!("Entry {index} is not committed");
+    let summary = within(values, all, futures.span, [&reached, &missed]);
     if lost == 0 {
         return summary;
     }
-    format!("{summary} In {} it is lost: a leader commits a log without it.", of(lost, all))
+    format!("{summary} In {} futures, the entry is lost for good.", of(lost, all))
 }
 
 /// Says for what share of the time half of the futures, and nine of ten, have a leader. `values` are percentages in
@@ -58,8 +60,8 @@ pub(super) fn availability(values: &[Measurement], length: Micros) -> String {
     }
     let [half, most] = [values.len() / 2, values.len() / 10].map(|position| values[position].amount);
     format!(
-        "In half of the futures a leader is at work for at least {half} % of the next {}, in nine of ten for at least \
-         {most} %.",
+        "In half of the futures a leader is at work for at least {half} % of the next {}. In nine of ten, one is at work \
+         for at least {most} %.",
         long(length)
     )
 }
@@ -69,35 +71,25 @@ pub(super) fn broken(broken: usize, all: usize) -> String {
     format!("In {} futures a guarantee is broken.", of(broken, all))
 }
 
-/// Says within which time half of the futures and nine of ten reach a goal, and how many never do. The four verbs are
-/// for many futures that do, one that does, one that does not, and many that do not.
-fn within(
-    values: &[Measurement],
-    all: usize,
-    length: Micros,
-    [many, one, one_not, many_not]: [&str; 4],
-) -> String {
-    let never = all - values.len();
+/// Says within which time half of the futures and nine of ten reach a goal, and how many never do. `reached` states the
+/// goal as a clause, and `missed` denies it at the beginning of a sentence.
+fn within(values: &[Measurement], all: usize, length: Micros, [reached, missed]: [&str; 2]) -> String {
+    let length = long(length);
     let Some(half) = values.get(decile_position(all, 5)) else {
         return match values.len() {
-            0 => format!("No future {one} within {}.", long(length)),
-            few => format!(
-                "{} futures {} within {}.",
-                of(few, all),
-                if few == 1 { one } else { many },
-                long(length)
-            ),
+            0 => format!("{missed} within {length} in any future."),
+            few => format!("In {} futures, {reached} within {length}.", of(few, all)),
         };
     };
-    let mut summary = format!("Half of the futures {many} within {}", after(half.amount));
+    let mut summary = format!("In half of the futures, {reached} within {}.", after(half.amount));
     if let Some(most) = values.get(decile_position(all, 9)) {
-        summary += &format!(", nine of ten within {}", after(most.amount));
+        summary += &format!(" In nine of ten, it takes at most {}.", after(most.amount));
     }
+    let never = all - values.len();
     if never > 0 {
-        let verb = if never == 1 { one_not } else { many_not };
-        summary += &format!(". {} {verb} within {}", of(never, all), long(length));
+        summary += &format!(" In {} futures, it does not happen within {length}.", of(never, all));
     }
-    summary + "."
+    summary
 }
 
 /// Returns the position of the value that completes this many tenths of `all` sorted values.

@@ -136,12 +136,12 @@ mod tests {
         assert_eq!(
             summary,
             [
-                "Half of the futures have a leader within 150 ms, nine of ten within 190 ms. 1 of 100 has none within \
-                 3 s.",
-                "Half of the futures commit entry 7 within 180 ms, nine of ten within 220 ms. 1 of 100 does not within \
-                 3 s.",
-                "In half of the futures a leader is at work for at least 83 % of the next 3 s, in nine of ten for at \
-                 least 70 %.",
+                "In half of the futures, a leader is at work within 150 ms. In nine of ten, it takes at most 190 ms. \
+                 In 1 of 100 futures, it does not happen within 3 s.",
+                "In half of the futures, entry 7 is committed within 180 ms. In nine of ten, it takes at most 220 ms. \
+                 In 1 of 100 futures, it does not happen within 3 s.",
+                "In half of the futures a leader is at work for at least 83 % of the next 3 s. In nine of ten, one is \
+                 at work for at least 70 %.",
                 "In 9 of 100 futures a guarantee is broken.",
             ]
         );
@@ -168,7 +168,7 @@ mod tests {
             summary,
             [
                 "A leader is at work now.",
-                "No future commits entry 7 within 3 s.",
+                "Entry 7 is not committed within 3 s in any future.",
                 "In every future a leader is at work all the time.",
             ]
         );

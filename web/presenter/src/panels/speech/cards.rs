@@ -154,5 +154,7 @@ fn explanation(session: &PageSession) -> Option<(Selection, Vec<String>)> {
         return None;
     }
     let why = inspector_view(session, parts).why?;
-    Some((selection, vec![why.question, why.answer]))
+    let events = why.moments.into_iter().map(|(_, event)| event);
+    let lines = [why.question, why.answer].into_iter().chain(events);
+    Some((selection, lines.filter(|line| !line.is_empty()).collect()))
 }

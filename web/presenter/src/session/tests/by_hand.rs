@@ -79,7 +79,10 @@ fn the_caption_says_who_threatens_an_entry_and_who_refuses_a_vote() {
         "Entry 2 of term 2 is on 3 of 5 voters. S5 could still replace it once it is back."
     );
     make(&mut session, "lead 4");
-    assert!(caption(&session).ends_with("S1, S2 and S3 refuse: their logs are more up-to-date. S5 is down."));
+    assert!(
+        caption(&session)
+            .ends_with("S1, S2 and S3 refuse, because their logs are more up-to-date. S5 is down.")
+    );
     assert_eq!((logs(&session).as_str(), session.run().moves().len()), (AT_C, 8));
     make(&mut session, "copy 2 3, copy 3 3");
     assert_eq!(caption(&session), "Entry 3 of term 4 is on 3 of 5 voters. It is committed.");

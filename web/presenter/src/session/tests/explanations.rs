@@ -50,7 +50,7 @@ fn an_entry_that_cannot_follow_a_safe_one_is_never_committed() {
             let answer = why(&mut session, Selection::Entry { node: 0, index }).answer;
             assert_eq!(answer.contains("will never be committed"), is_doomed, "{at_ms}: {answer}");
             let risk = &inspector_view(&session, Parts::ALL).more[0].answer;
-            assert_eq!(risk.contains("nothing can save it"), is_doomed, "{at_ms}: {risk}");
+            assert_eq!(risk.contains("Nothing can save it"), is_doomed, "{at_ms}: {risk}");
         }
     }
 }
@@ -89,7 +89,7 @@ fn fewer_than_half_are_not_called_a_majority() {
     });
     let sentences: Vec<String> = counts.map(text::event).collect();
     assert!(
-        sentences.len() > 3 && sentences.iter().all(|text| text.ends_with("and needs 1.")),
+        sentences.len() > 3 && sentences.iter().all(|text| text.ends_with("and needs at least 1.")),
         "{sentences:?}"
     );
 }
@@ -116,7 +116,7 @@ fn who_can_be_elected_depends_on_the_rules_of_the_run() {
 #[test]
 fn a_server_that_committed_another_entry_does_not_know_this_one() {
     let mut session = played(&["commit-majority"], OLD_LEADER, 300);
-    for (node, expected) in [(0, "node-0 knows it."), (1, "node-1 and node-2 know it.")] {
+    for (node, expected) in [(0, "node-0 knows this."), (1, "node-1 and node-2 know this.")] {
         let answer = why(&mut session, Selection::Entry { node, index: 2 }).answer;
         assert!(answer.starts_with(&format!("It is committed. {expected}")), "{answer}");
     }

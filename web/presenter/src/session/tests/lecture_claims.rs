@@ -80,7 +80,7 @@ fn a_read_has_a_count() {
     send(&mut session, Op::Get { key: "k".into() }, None);
     assert_eq!(
         deliver(&mut session, "c1 → S1, S1 → S2, S1 → S3, S2 → S1"),
-        "S1 counts the answer of S2 for the read. It has 2, and needs 3."
+        "S1 counts the answer of S2 for the read. It has 2 of the 3 that it needs."
     );
     assert!(deliver(&mut session, "S3 → S1").ends_with("It answers the read now."));
     assert_eq!(

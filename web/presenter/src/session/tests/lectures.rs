@@ -226,7 +226,10 @@ fn a_refusal_of_an_earlier_request_for_a_vote_says_nothing_about_this_term() {
         deliver(&mut session, "S1 → S2, S1 → S2, S2 → S1"),
         "S2 answers an old request, for term 2, so S1 ignores the answer."
     );
-    assert_eq!(deliver(&mut session, "S2 → S1"), "S1 counts the vote of S2. It has 2, and needs 3.");
+    assert_eq!(
+        deliver(&mut session, "S2 → S1"),
+        "S1 counts the vote of S2. It has 2 of the 3 that it needs."
+    );
 }
 
 #[test]
@@ -265,7 +268,7 @@ fn each_message_of_a_read_at_a_follower_has_its_lines() {
     );
     assert_eq!(signs(&session), "✓✓✓✕");
     deliver(&mut session, "S1 → S2, S2 → S1");
-    assert!(by_hand_view(&session).remark.contains("confirmed that it still leads"));
+    assert!(by_hand_view(&session).remark.contains("still leads"));
     let reply = *waiting(&session, "S1 → S2").last().expect("the index");
     after(&mut session, ClusterMsg::Duplicate(reply));
     assert_eq!(deliver(&mut session, "S1 → S2"), "S2 has applied entry 2, and answers the read itself.");

@@ -25,9 +25,10 @@ pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends, servers:
         }
         RequestCheck::KnowsLeader { role, term, asked } => {
             let (values, outcome) = match asked {
-                Some(leader) => {
-                    (tr!("It follows {leader}."), text::message::asks_for_read_index(server, leader))
-                }
+                Some(leader) => (
+                    tr!("It follows {leader}."),
+                    text::labels::full_stop(&text::message::asks_for_read_index(server, leader)),
+                ),
                 None => (state(role, term), tr!("{server} knows no leader, and refuses the read.")),
             };
             (t!("Does it lead, or know who does?"), values, outcome)

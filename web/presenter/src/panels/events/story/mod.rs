@@ -95,7 +95,9 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
     let first = kept.filter(|kept| *kept <= present).unwrap_or(present.saturating_sub(PAST_MAX));
     let end = all.len().min(first + LINES_MAX);
     let names = run.names();
-    let listed = all[first..end].iter().map(|line| story_line(line, screen.run, &names, past_count));
+    let wipes: Vec<&Event> =
+        all.iter().map(|line| line.event).filter(|event| matches!(event.kind, EventKind::Wipe)).collect();
+    let listed = all[first..end].iter().map(|line| story_line(line, screen.run, &wipes, &names, past_count));
     let mut view = StoryView {
         lines: listed.collect(),
         has_earlier: first > 0 || !is_whole,
@@ -113,9 +115,11 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
     view
 }
 
-fn story_line(line: &Line, kind: RunKind, names: &Names, past_count: u64) -> StoryLine {
+fn story_line(line: &Line, kind: RunKind, wipes: &[&Event], names: &Names, past_count: u64) -> StoryLine {
     let event = line.event;
-    let Words { text, note } = words(line, kind);
+    let wiped: Vec<_> =
+        wipes.iter().filter(|wipe| wipe.seq < event.seq).filter_map(|wipe| wipe.node).collect();
+    let Words { text, note } = words(line, kind, &wiped);
     let (subject, text) = split_subject(event, names, text);
     let (mark, note_from) = match (&line.happening, &event.kind) {
         (Happening::Leads { commits, .. }, _) => (Mark::Leader, commits.map(|commits| commits.since)),

@@ -48,7 +48,7 @@ fn a_crash_and_a_split_take_seven_lines() {
         "node-4 wins term 2 with 3 votes. It commits entries 7 to 9.",
         "node-3 restarts with 6 entries.",
         "The network splits. node-3 and node-4 are cut off.",
-        "node-4 steps down. It no longer hears a majority (3 of 5).",
+        "node-4 steps down. It no longer hears from a majority.",
         "node-2 wins term 3 with 3 votes. It commits entries 10 to 15.",
     ];
     assert_eq!(told(&session), expected);
@@ -107,7 +107,7 @@ fn the_two_directions_of_a_link_count_as_one() {
         {"at_ms": 10, "do": "cut", "from": "node-2", "to": "node-1", "both": false}]}"#;
     let mut session = in_laboratory(&Scenario::from_json(text).expect("the scenario is valid"));
     run_to(&mut session, 20);
-    assert_eq!(told(&session), ["2 links of node-2 are cut. They lead to node-0 and node-1."]);
+    assert_eq!(told(&session), ["2 links of node-2 are cut. These are its links to node-0 and node-1."]);
 }
 
 #[test]
@@ -189,7 +189,7 @@ fn a_link_that_is_cut_twice_counts_once() {
     run_to(&mut session, 20);
     session.update(ClusterMsg::CutBoth(0, 1));
     session.update(ClusterMsg::Isolate(0));
-    assert_eq!(told(&session), ["2 links of node-0 are cut. They lead to node-1 and node-2."]);
+    assert_eq!(told(&session), ["2 links of node-0 are cut. These are its links to node-1 and node-2."]);
 }
 
 #[test]
@@ -213,9 +213,7 @@ fn a_leader_that_is_alone_is_not_said_to_hear_another_server() {
     let mut session = PageSession::new(1.0);
     session.update(Msg::OpenLink("#s=checkquorum_isolated_leader_steps_down&view=laboratory".to_owned()));
     run_to(&mut session, 1_150);
-    let expected = [
-        "The network splits. node-0 is cut off.",
-        "node-0 steps down. It no longer hears a majority (3 of 5).",
-    ];
+    let expected =
+        ["The network splits. node-0 is cut off.", "node-0 steps down. It no longer hears from a majority."];
     assert_eq!(told(&session)[1..3], expected);
 }

@@ -24,8 +24,8 @@ fn plain(text: impl Into<String>) -> Words {
     noted(text, "")
 }
 
-/// Words a line. It says no more than a run of this kind can know.
-pub(super) fn words(line: &Line, kind: RunKind) -> Words {
+/// Words a line. It says no more than a run of this kind can know. `wiped` are the servers that have lost a disk before it.
+pub(super) fn words(line: &Line, kind: RunKind, wiped: &[NodeId]) -> Words {
     let event = line.event;
     let node = text::or_none(event.node);
     match &line.happening {
@@ -40,7 +40,9 @@ pub(super) fn words(line: &Line, kind: RunKind) -> Words {
             let note = commits.map(|commits| format!("It commits {}.", entries(commits.first, commits.last)));
             noted(text, note.unwrap_or_default())
         }
-        Happening::StepsDown(Some(why)) => noted(format!("{node} steps down."), reason_to_step_down(why)),
+        Happening::StepsDown(Some(why)) => {
+            noted(format!("{node} steps down."), reason_to_step_down(why, wiped))
+        }
         Happening::StepsDown(None) => plain(format!("{node} no longer leads.")),
         Happening::ElectionsFail { candidates, is_repeated } => failed_elections(candidates, *is_repeated),
         Happening::MoreLinks(others) => links(event, others),
@@ -50,7 +52,7 @@ pub(super) fn words(line: &Line, kind: RunKind) -> Words {
         Happening::EntriesRemoved { servers, first, last } => {
             let verb = if servers.len() == 1 { "loses" } else { "lose" };
             let text = format!("{} {verb} {}.", names(servers), entries(*first, *last));
-            noted(text, format!("The leader has another entry {first}."))
+            noted(text, format!("The leader's entry {first} is a different one."))
         }
         Happening::Snapshots { servers, up_to } => snapshots(servers, *up_to),
         Happening::Members(configuration) => members(&node, configuration),
@@ -58,13 +60,14 @@ pub(super) fn words(line: &Line, kind: RunKind) -> Words {
     }
 }
 
-fn reason_to_step_down(why: &RoleReason) -> String {
+fn reason_to_step_down(why: &RoleReason, wiped: &[NodeId]) -> String {
     match why {
-        // `heard` may include voters that have fallen silent since, so it is not how many the leader hears now.
-        RoleReason::QuorumLost { heard, needed, missing, .. } => match missing.as_slice().len() {
-            0 => "It no longer hears a majority.".to_owned(),
-            silent => format!("It no longer hears a majority ({needed} of {}).", *heard as usize + silent),
-        },
+        // `heard` may include voters that have fallen silent since, so a count would mislead.
+        RoleReason::QuorumLost { missing, .. } if missing.as_slice().iter().any(|voter| wiped.contains(voter)) => {
+            "It no longer hears from a majority. A server that lost its disk counts only once it is added again."
+                .to_owned()
+        }
+        RoleReason::QuorumLost { .. } => "It no longer hears from a majority.".to_owned(),
         RoleReason::HigherTerm { from, term, .. } => {
             format!("It hears of the higher term {term} from {from}.")
         }
@@ -107,7 +110,10 @@ fn links(first: &Event, others: &[&Event]) -> Words {
     };
     let ends: Vec<Target> =
         all.iter().map(|link| if link.from == hub { link.to } else { link.from }).collect();
-    noted(format!("{} links of {hub} {change}.", all.len()), format!("They lead to {}.", listed(&ends)))
+    noted(
+        format!("{} links of {hub} {change}.", all.len()),
+        format!("These are its links to {}.", listed(&ends)),
+    )
 }
 
 /// Names each link once. A real cluster reports its directions one by one, and two actions of one moment may share it.
@@ -161,7 +167,7 @@ fn snapshots(servers: &[NodeId], up_to: Option<Index>) -> Words {
 fn members(leader: &str, configuration: &Configuration) -> Words {
     if configuration.is_joint() {
         let text = format!("{leader} begins to change the voters.");
-        return noted(text, "Its configuration has the old and the new ones.");
+        return noted(text, "For now, it lists both the old and the new voters.");
     }
     let all = |servers: &[NodeId]| text::listed(servers.iter().map(NodeId::to_string).collect());
     let mut note = format!("Voters: {}.", all(configuration.voters()));
@@ -210,6 +216,8 @@ fn single(node: &str, event: &Event, kind: RunKind) -> Words {
 fn restart(node: &str, term: Term, last: Index, snapshot: Index) -> Words {
     if term == Term::ZERO && last == Index::ZERO {
         plain(format!("{node} starts with an empty log."))
+    } else if last == Index::ZERO {
+        plain(format!("{node} restarts with an empty log."))
     } else if snapshot == Index::ZERO {
         plain(format!("{node} restarts with {}.", plural(last.0, "entry", "entries")))
     } else {

@@ -28,12 +28,13 @@ pub(super) fn view(world: &World, node: NodeId, index: Index) -> Option<Inspecto
         return is_in_snapshot.then(|| compacted(world, node, index));
     };
     let id = entry.id();
+    let commit = commit_of(world, id);
     Some(InspectorView {
         heading: format!("On {node}, made in term {}", entry.term),
         term: Some(entry.term.0),
-        why: Some(why(world, id, &commit_of(world, id))),
+        why: Some(why(world, id, &commit)),
         sections: vec![entry_section(world, entry), entry_on_nodes(world, index, Some(id))],
-        more: vec![what_if::can_be_lost(world, node, id)],
+        more: what_if::can_be_lost(world, node, id, &commit).into_iter().collect(),
         ..InspectorView::default()
     })
 }
@@ -51,7 +52,7 @@ pub(super) fn why_not_committed_by(world: &World, leader: &Node<Switchable>, id:
             if id.term == leader.current_term() {
                 "Another leader has committed it since, and this leader has not heard of that."
             } else {
-                "A new leader has the entry, and finds out with the first entry of its own term."
+                "A new leader finds that out only when it commits an entry of its own term."
             },
         ),
         own_term_rule(),
@@ -63,19 +64,20 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
     let EntryId { index, term } = id;
     let (answer, rule) = match commit {
         Commit::Committed { known_by, disks } => {
-            let guarantee = if is_durability_guaranteed(world) {
-                t!("Every later leader will have it.")
-            } else {
-                t!("By the rules of Raft, every later leader has it. But this run leaves out a rule, began \
-                     in an impossible state, or has lost a disk.")
-            };
             let servers = world.machines().len();
             let copies = trn!(
                 "It is on disk at {disks} of 1 server.",
                 "It is on disk at {disks} of {servers} servers.",
                 servers
             );
-            let answer = text::sentences([t!("It is committed."), &who_knows(known_by), &copies, guarantee]);
+            let known = who_knows(known_by);
+            let answer = match why_no_guarantee(world) {
+                None => text::sentences([t!("Yes, it is committed."), &known, &copies]),
+                Some(reason) => {
+                    let doubt = t!("So nothing is certain about this entry.");
+                    text::sentences([t!("It is committed."), &known, &copies, reason, doubt])
+                }
+            };
             return Why::new(tr!("Is entry {index} safe?"), answer, STAYS);
         }
         Commit::Superseded => {
@@ -123,18 +125,30 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
 
 /// Explains why Raft never commits this entry. `reason` names the entry that rules it out.
 fn why_never(world: &World, EntryId { index, term }: EntryId, reason: String) -> Why {
-    let future = if log_guarantees_hold(world) {
-        t!("So this one will never be committed. A leader removes it when it repairs this log.")
-    } else {
-        t!(
-            "This run leaves out a rule or began in an impossible state, so nothing is certain about this one."
-        )
+    let future = match why_no_guarantee(world) {
+        Some(doubt) if !log_guarantees_hold(world) => {
+            text::sentences([doubt, t!("So nothing is certain about this entry.")])
+        }
+        _ => tr!("So this one will never be committed. A leader removes it when it repairs this log."),
     };
     Why::new(
         tr!("Why is entry {index} of term {term} not committed?"),
-        text::sentences([&reason, future]),
+        text::sentences([reason, future]),
         FORCED,
     )
+}
+
+/// Says why committed entries are not sure to stay in this run. `None` if they are.
+pub(super) fn why_no_guarantee(world: &World) -> Option<&'static str> {
+    if is_durability_guaranteed(world) {
+        None
+    } else if !world.setup().without.is_empty() {
+        Some(t!("This run leaves out a rule of Raft."))
+    } else if !log_guarantees_hold(world) {
+        Some(t!("This run began in a state that Raft cannot reach."))
+    } else {
+        Some(t!("A server has lost its disk in this run."))
+    }
 }
 
 /// Says why a leader does not count the copies of an entry of this earlier term.
@@ -151,16 +165,16 @@ fn holders(count: &Copies) -> String {
     let Copies { awaited, holders, quorum, old_voters, missing, .. } = count;
     let index = awaited.index;
     let copies = holders.len();
-    let voters = quorum.voters;
-    let names = text::names(holders);
-    let mut all = vec![
-        trn!(
-            "The leader counts entry {index} on {copies} of 1 voter ({names}).",
-            "The leader counts entry {index} on {copies} of {voters} voters ({names}).",
-            voters
+    let servers = text::names(holders);
+    let counted = match copies {
+        0 => tr!("The leader counts no copy of entry {index} yet."),
+        _ => trn!(
+            "The leader counts 1 copy of entry {index} so far (on {servers}).",
+            "The leader counts {copies} copies of entry {index} so far (on {servers}).",
+            copies
         ),
-        text::tally::enough(*quorum),
-    ];
+    };
+    let mut all = vec![counted, text::tally::enough(*quorum)];
     if let Some((old_voters, counted)) = old_voters {
         all.push(tr!(
             "The members are changing, so the leader also needs a majority of the old voters ({old_voters}). It \
@@ -193,25 +207,25 @@ fn not_counted(why: NotCounted, nodes: &[NodeId]) -> String {
             "{servers} are in a later term, and will refuse this leader.",
             count
         ),
-        NotCounted::NotReached => tr!("It has not reached {servers} yet."),
+        NotCounted::NotReached => tr!("The entry has not reached {servers} yet."),
         NotCounted::InMemory => trn!(
-            "{servers} has it in memory, not yet on disk.",
-            "{servers} have it in memory, not yet on disk.",
+            "{servers} has the entry in memory, but not yet on disk.",
+            "{servers} have the entry in memory, but not yet on disk.",
             count
         ),
         NotCounted::LinkBackCut => trn!(
-            "{servers} has it, but the link back is broken.",
-            "{servers} have it, but the link back is broken.",
+            "{servers} has the entry, but the link back to the leader is broken.",
+            "{servers} have the entry, but the links back to the leader are broken.",
             count
         ),
         NotCounted::AnswerUnderWay => trn!(
-            "{servers} has it on disk, and the answer is on its way.",
-            "{servers} have it on disk, and the answer is on its way.",
+            "{servers} has the entry on disk, and the answer is on its way.",
+            "{servers} have the entry on disk, and their answers are on the way.",
             count
         ),
         NotCounted::Unheard => trn!(
-            "{servers} has it on disk. The leader will learn this from its next answer.",
-            "{servers} have it on disk. The leader will learn this from their next answers.",
+            "{servers} has the entry on disk. The leader will learn this from its next answer.",
+            "{servers} have the entry on disk. The leader will learn this from their next answers.",
             count
         ),
     }
@@ -220,8 +234,8 @@ fn not_counted(why: NotCounted, nodes: &[NodeId]) -> String {
 /// Says which nodes know that an entry is committed.
 fn who_knows(nodes: &[NodeId]) -> String {
     match nodes {
-        [] => tr!("The servers that knew this have crashed since then."),
-        _ => trn!("{servers} knows it.", "{servers} know it.", nodes.len(), servers = text::names(nodes)),
+        [] => tr!("The servers that knew of the commit have crashed since then."),
+        _ => trn!("{servers} knows this.", "{servers} know this.", nodes.len(), servers = text::names(nodes)),
     }
 }
 
@@ -271,13 +285,13 @@ fn entry_on_nodes(world: &World, index: Index, id: Option<EntryId>) -> Section {
             Replica::Covered => "its snapshot covers this index",
             Replica::Down => "on disk, while it is down",
             Replica::Applied => "applied",
-            Replica::Unaware => "on disk; committed, but the node does not know that yet",
+            Replica::Unaware => "on disk; committed, but the server does not know that yet",
             Replica::OnDisk => "on disk",
             Replica::InMemory => "in memory only",
         };
         fields.push(FieldView::new(machine.id().to_string(), value));
     }
-    Section::new("Where it is", "node by node", fields)
+    Section::new("Where it is", "server by server", fields)
 }
 
 // A fact's rule is the same for all its values.
@@ -324,11 +338,11 @@ mod tests {
     }
 
     #[test]
-    fn a_single_voter_is_counted_in_the_singular() {
+    fn a_count_without_copies_has_its_own_sentence() {
         let mut sample = TestRun::new(Setup { nodes: 1, ..Setup::default() });
         sample.run_until(|world| world.leader().is_some());
         let text = answer(&sample, NodeId(0), 1);
-        assert!(text.starts_with("The leader counts entry 1 on 0 of 1 voter ("), "{text}");
+        assert!(text.starts_with("The leader counts no copy of entry 1 yet. A majority is 1."), "{text}");
     }
 
     /// Once a disk is lost, Raft cannot guarantee that committed entries stay, and the inspector says so.
@@ -336,10 +350,14 @@ mod tests {
     fn nothing_is_guaranteed_once_a_disk_was_lost() {
         let (mut sample, leader) = TestRun::with_leader();
         sample.run_for(200);
-        assert!(answer(&sample, leader, 1).ends_with("Every later leader will have it."));
+        assert!(answer(&sample, leader, 1).starts_with("Yes, it is committed."));
         let other = Target::Node(NodeId((leader.0 + 1) % 5));
         sample.command(Command::Crash { node: other });
         sample.command(Command::Wipe { node: other });
-        assert!(answer(&sample, leader, 1).ends_with("or has lost a disk."));
+        let text = answer(&sample, leader, 1);
+        assert!(
+            !text.starts_with("Yes") && text.contains("lost its disk") && !text.contains("rule"),
+            "{text}"
+        );
     }
 }

@@ -102,7 +102,7 @@ fn message(kind: &EventKind) -> Option<Section> {
         return None;
     };
     let fields = message_fields(payload).into_iter().map(|(name, value)| FieldView::new(name, value));
-    Some(Section::new("Message", "in the paper's words", fields.collect()))
+    Some(Section::new("Message", "", fields.collect()))
 }
 
 /// Lists the causes of an event, the latest first. Of a long chain, the middle is left out.

@@ -29,11 +29,11 @@ pub(super) fn view(analysis: Analysis) -> InspectorView {
             ("Messages are too slow", "Why do elections fail?", answer, starts)
         }
         Outlook::Waiting { .. } if analysis.is_by_hand() => {
-            let answer = "Nothing, until the next move: in a run by hand, no timer runs out by itself.";
+            let answer = "Nothing, until the next move. In a run by hand, no timer runs out by itself.";
             ("Nobody leads at the moment", "What happens now?", answer.to_owned(), starts)
         }
         Outlook::Waiting { first } => {
-            let waits = "No node asks for votes yet. The first whose election timer runs out will do so.";
+            let waits = "No server asks for votes yet. The first whose election timer runs out will do so.";
             let answer =
                 first.map_or(waits.to_owned(), |first| format!("{waits} That will probably be {first}."));
             ("Nobody leads at the moment", "What happens now?", answer, starts)
@@ -41,7 +41,7 @@ pub(super) fn view(analysis: Analysis) -> InspectorView {
         Outlook::Election(tallies) => {
             let mut all: Vec<String> = tallies.iter().map(vote_count).collect();
             if !analysis.is_by_hand() {
-                all.push("If nobody gets enough, they ask again once their timers run out.".to_owned());
+                all.push("If nobody gets enough, a server asks again when its timer runs out.".to_owned());
             }
             let answer = text::sentences(all);
             ("An election is under way", "Who will lead?", answer, campaign::election_rule())
@@ -62,21 +62,17 @@ fn vote_count(tally: &Votes) -> String {
     let Votes { node, term, quorum: Quorum { needed, .. }, .. } = *tally;
     let counted = tally.counted();
     let count = counted.len();
-    let voters = text::names(&counted);
-    match (tally.pre_vote, tally.is_joint) {
-        (false, false) => format!("{node} has {count} of the {needed} votes that it needs in term {term}."),
-        (true, false) => {
-            format!("{node} has {count} of the {needed} pre-votes that it needs to stand in term {term}.")
-        }
-        (false, true) => {
-            format!(
-                "{node} has votes from {voters}, and needs a majority of the old and of the new voters in term {term}."
-            )
-        }
-        (true, true) => format!(
-            "{node} has pre-votes from {voters}, and needs a majority of the old and of the new voters to stand in \
-             term {term}."
-        ),
+    let votes = if tally.pre_vote { "pre-votes" } else { "votes" };
+    let asks = format!("{node} asks for {votes} for term {term}.");
+    if count == 0 {
+        format!("{node} is a candidate in term {term}. No vote for it is counted yet.")
+    } else if tally.is_joint {
+        let voters = text::names(&counted);
+        format!(
+            "{asks} It has {count} ({voters}), and needs a majority of the old voters and a majority of the new ones."
+        )
+    } else {
+        format!("{asks} It has {count} of the {needed} that it needs.")
     }
 }
 
@@ -84,7 +80,7 @@ fn vote_count(tally: &Votes) -> String {
 fn why_nobody_can_win(stuck: &Stuck) -> String {
     let mut all = match &stuck.best {
         Some(ballot) => best_try(ballot),
-        None => vec!["No node may stand for election.".to_owned()],
+        None => vec!["No server can start an election.".to_owned()],
     };
     if !stuck.is_final {
         all.extend(obstacles(stuck));
@@ -95,7 +91,7 @@ fn why_nobody_can_win(stuck: &Stuck) -> String {
         nodes => all.push(format!("{} have no vote, since they lost their disks.", text::names(nodes))),
     }
     if stuck.is_final {
-        all.push("So no leader can ever be elected: go back to an earlier moment.".to_owned());
+        all.push("So no leader can ever be elected. Go back to an earlier moment.".to_owned());
     }
     text::sentences(all)
 }
@@ -106,15 +102,20 @@ fn best_try(ballot: &Ballot) -> Vec<String> {
     let granted = ballot.granted();
     let voters = text::names(&granted);
     let mut all = vec![match granted.len() {
-        1 => format!("No node can get more than 1 vote ({voters}), and {node} needs {needed}."),
-        count => format!("No node can get more than {count} votes ({voters}), and {node} needs {needed}."),
+        0 => format!("No server can get a vote, not even {node}."),
+        1 => {
+            format!("No server can get more than 1 vote. {node} would get 1 ({voters}), and needs {needed}.")
+        }
+        count => format!(
+            "No server can get more than {count} votes. {node} would get {count} ({voters}), and needs {needed}."
+        ),
     }];
     if granted.len() >= needed {
         all.push(text::TWO_MAJORITIES.to_string());
     }
     // `why_nobody_can_win` names the lost disks in a sentence of their own.
     let refusals = ballot.refused().filter(|(_, why)| *why != VoteRefusal::LostDisk);
-    all.extend(refusals.map(|(voter, why)| text::vote::would_refuse(voter, &why)));
+    all.push(text::vote::would_refuse(refusals));
     all
 }
 
@@ -122,15 +123,15 @@ fn best_try(ballot: &Ballot) -> Vec<String> {
 fn obstacles(stuck: &Stuck) -> impl Iterator<Item = String> {
     let down = match &stuck.down[..] {
         [] => None,
-        [node] => Some(format!("{node} is down: restart it.")),
-        nodes => Some(format!("{} are down: restart them.", text::names(nodes))),
+        [node] => Some(format!("{node} is down. Restart it.")),
+        nodes => Some(format!("{} are down. Restart them.", text::names(nodes))),
     };
     let paused = match &stuck.paused[..] {
         [] => None,
-        [node] => Some(format!("{node} is paused: resume it.")),
-        nodes => Some(format!("{} are paused: resume them.", text::names(nodes))),
+        [node] => Some(format!("{node} is paused. Resume it.")),
+        nodes => Some(format!("{} are paused. Resume them.", text::names(nodes))),
     };
-    let cuts = stuck.has_cuts.then(|| "Links are cut: heal them.".to_owned());
-    let loss = stuck.has_total_loss.then(|| "Links lose every message: lower the loss.".to_owned());
+    let cuts = stuck.has_cuts.then(|| "Links are cut. Heal them.".to_owned());
+    let loss = stuck.has_total_loss.then(|| "Links lose every message. Lower the loss.".to_owned());
     [down, paused, cuts, loss].into_iter().flatten()
 }

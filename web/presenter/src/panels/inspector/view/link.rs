@@ -22,8 +22,8 @@ pub(super) fn view(world: &World, from: NodeId, to: NodeId) -> Option<InspectorV
     let sections =
         if under_way.is_empty() { Vec::new() } else { vec![Section::new("Under way", "", under_way)] };
     let heading = match (link.cut, link.loss) {
-        (true, _) => tr!("{from} → {to}: cut, it drops everything"),
-        (false, 1.0..) => tr!("{from} → {to}: it loses everything"),
+        (true, _) => tr!("{from} → {to}: cut"),
+        (false, 1.0..) => tr!("{from} → {to}: loses every message"),
         (false, _) => tr!("{from} → {to}: works"),
     };
     let (least, most) = link.latency;

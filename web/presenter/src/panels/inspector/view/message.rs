@@ -92,12 +92,12 @@ fn reason(past: Past, sent: &Event, summary: &str) -> Option<String> {
     if matches!(cause.kind, EventKind::Fact(Fact::AppendRefused { .. })) {
         return None;
     }
-    let brief = full_stop(&text::brief_event(cause));
-    if brief != summary {
-        return Some(brief);
-    }
     let whole = text::event(cause);
-    Some(whole.strip_prefix(summary).unwrap_or(&whole).trim_start().to_owned())
+    Some(match whole.strip_prefix(summary.trim_end_matches('.')) {
+        // What follows is a reason after a comma, or further sentences.
+        Some(rest) if rest.starts_with([',', '.']) => text::capital(rest[1..].trim_start().to_owned()),
+        _ => full_stop(&text::brief_event(cause)),
+    })
 }
 
 /// Whether an event explains the message that follows it. A write to the disk only delays the message, and some facts

@@ -1,18 +1,25 @@
 //! The inspector of a node: why it is in its state, the fields of Figure 2, and whatever is unusual about it.
 
 use mini_raft_core::raft::{
-    EntryId, Fact, HardState, Log, Node, NodeId, ProgressState, RoleName, Switchable, Term, VoteRefusal,
+    Clause, Fact, HardState, Log, Node, NodeId, ProgressState, RoleName, Switchable, Term, VoteRefusal,
 };
 use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
 use mini_raft_core::time::Micros;
 
-use super::{FieldView, InspectorView, Past, PeerRow, Section, Why, campaign, entry, event, what_if};
+use super::{
+    FieldView, InspectorView, Past, PeerRow, Section, Why, campaign, entry, event, moment, plain, what_if,
+};
 use crate::analysis::Analysis;
-use crate::analysis::role::{LostLeadership, Origin, following};
+use crate::analysis::role::{Following, LostLeadership, Origin, following};
 use crate::history::related_events::{first_open, reason};
 use crate::history::silence::faults_behind;
 use crate::msg::FieldName;
 use crate::{t, text, tr};
+
+const FOLLOWS: Clause = Clause {
+    section: "§5.2",
+    rule: "A server remains in follower state as long as it receives valid RPCs from a leader or candidate.",
+};
 
 /// Returns the view of a node, or `None` if there is no such node.
 pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<InspectorView> {
@@ -32,7 +39,7 @@ pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<Inspect
         None if machine.boots() == 0 => view.heading = "It has not reported its state yet".to_owned(),
         None => {
             let HardState { current_term, voted_for, .. } = machine.disk().hard_state();
-            view.heading = "Down: only its disk is left".to_owned();
+            view.heading = "Down, with only its disk left".to_owned();
             view.term = Some(current_term.0);
             let fields = persistent_fields(id, current_term, voted_for, machine.disk().log());
             view.state.push(Section::new("On disk", "", fields));
@@ -46,9 +53,6 @@ pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<Inspect
             view.sections.push(members_section(world, node));
             view.more.extend(why_leader(analysis, past, machine));
             view.more.extend(analysis.last_campaign(node).and_then(|last| campaign::why_not_won(&last)));
-            if let Some(reason) = following(world, machine) {
-                view.more.extend(campaign::why_follower(node, reason, election_timeout(analysis, node)));
-            }
             view.more.push(what_if::could_win(world, machine));
             view.more.push(what_if::would_lose(world, machine));
         }
@@ -65,7 +69,7 @@ fn heading(status: Status, node: &Node<Switchable>) -> String {
         (RoleName::Candidate, _) => format!("Candidate in term {term}"),
         (RoleName::PreCandidate, _) => format!("Pre-candidate in term {term}"),
         (RoleName::Follower, _) if node.forgets().is_some() => {
-            format!("Without a vote in term {term}: it lost its disk")
+            format!("Without a vote in term {term}, because it lost its disk")
         }
         (RoleName::Follower, Some(leader)) => format!("Follower of {leader} in term {term}"),
         (RoleName::Follower, None) => format!("Follower in term {term}, no leader known"),
@@ -89,7 +93,8 @@ fn persistent_fields(id: NodeId, term: Term, voted_for: Option<NodeId>, log: &Lo
 fn members_section(world: &World, node: &Node<Switchable>) -> Section {
     let mut fields = Vec::new();
     let configuration = node.configuration();
-    if configuration.voters().len() < world.machines().len() || configuration.is_joint() {
+    // A server that is joining knows no members yet.
+    if (1..world.machines().len()).contains(&configuration.voters().len()) || configuration.is_joint() {
         fields.push(FieldView::new("voters", text::names(configuration.voters())));
     }
     if configuration.is_joint() {
@@ -135,9 +140,9 @@ fn peers(node: &Node<Switchable>) -> Vec<PeerRow> {
 /// Says what is unusual about the messages to a follower. One that waits for its answer is not.
 fn peer_note(state: &ProgressState) -> String {
     match state {
-        ProgressState::Probe { .. } => "is probed".to_owned(),
+        ProgressState::Probe { .. } => "match not found yet".to_owned(),
         ProgressState::Replicate { inflight } if inflight.len() > 1 => {
-            format!("{} in flight", inflight.len())
+            format!("{} messages unanswered", inflight.len())
         }
         ProgressState::Replicate { .. } => String::new(),
         ProgressState::Snapshot { .. } => "needs a snapshot".to_owned(),
@@ -151,17 +156,20 @@ fn storage_section(world: &World, machine: &Machine) -> Section {
     if let Some(node) = machine.node()
         && node.durable_index() < node.log().last().index
     {
-        fields
-            .push(FieldView::new("synced up to", node.durable_index()).of_node(node.id(), FieldName::Synced));
+        fields.push(
+            FieldView::new("on disk up to entry", node.durable_index()).of_node(node.id(), FieldName::Synced),
+        );
     }
     let waiting = disk.pending().count();
     if waiting > 0 {
-        fields.push(FieldView::new("writes not synced", waiting));
+        fields.push(FieldView::new("writes not yet on disk", waiting));
     }
     if let Some(snapshot) = disk.snapshot() {
         let bytes = text::plural(snapshot.data.len() as u64, "byte", "bytes");
-        fields
-            .push(FieldView::new("snapshot", format!("up to {}, {bytes}", entry_id(snapshot.last_included))));
+        fields.push(FieldView::new(
+            "snapshot",
+            format!("up to {}, {bytes}", text::log_end(snapshot.last_included)),
+        ));
     }
     if machine.status() == Status::Paused {
         let messages = text::plural(machine.waiting() as u64, "message", "messages");
@@ -175,14 +183,9 @@ fn storage_section(world: &World, machine: &Machine) -> Section {
     }
     let (min, max) = disk.sync_range();
     if (min, max) != world.setup().disk.sync {
-        fields.push(FieldView::new("a sync takes", format!("{} to {}", text::span(min), text::span(max))));
+        fields.push(FieldView::new("a write takes", format!("{} to {}", text::span(min), text::span(max))));
     }
     Section::new("Storage", "", fields)
-}
-
-/// Formats the id of a log entry as a value: `17 (term 3)`, or `0` if there is none.
-fn entry_id(id: EntryId) -> String {
-    if id == EntryId::ZERO { "0".to_owned() } else { format!("{} (term {})", id.index, id.term) }
 }
 
 fn log_range(log: &Log) -> String {
@@ -219,30 +222,50 @@ fn why_leadership_ended(past: Past, LostLeadership { leader, term, event }: Lost
     explained_by(format!("Why did {leader} stop leading term {term}?"), past, event)
 }
 
-/// Answers a question with an event, its time and its rule. If a leader steps down in it, the fault behind that follows.
+/// Answers a question with an event and its rule. If a leader steps down in it, the fault behind that comes first.
 fn explained_by(question: String, past: Past, event: &Event) -> Why {
-    let mut all = vec![text::event(event), tr!("That was at {time}.", time = text::moment(event.at))];
-    if let Some(fault) = faults_behind(past, event).first() {
-        // Translators: {fault} is a whole sentence, such as "node-1 crashes."
-        all.push(tr!(
-            "The cause, at {time}: {fault}",
-            time = text::moment(fault.at),
-            fault = text::event(fault)
-        ));
-    }
+    let fault = faults_behind(past, event).first().copied();
     Why {
         question,
-        answer: text::sentences(all),
+        moments: fault.into_iter().chain([event]).map(moment).collect(),
         rule: event::rule(past, event),
         event: Some(event.seq),
         ..Why::default()
     }
 }
 
+/// Explains what keeps a running follower from asking for votes. If it has stepped down, that is the answer's event.
+fn why_follower(
+    question: String,
+    past: Past,
+    id: NodeId,
+    reason: Following,
+    origin: Option<&Event>,
+) -> Option<Why> {
+    let answer = plain::why_it_follows(id, reason)?;
+    if let Some(event) = origin
+        && matches!(event.kind, EventKind::Fact(Fact::RoleChanged { from: RoleName::Leader, .. }))
+    {
+        return Some(Why { answer, ..explained_by(question, past, event) });
+    }
+    let rule = match (reason, origin) {
+        (Following::NoVote, _) => Fact::ElectionNotStarted { lost_disk: false }.clause(),
+        (Following::NoLeader, None) => event::STARTS,
+        _ => FOLLOWS,
+    };
+    Some(Why { event: origin.map(|event| event.seq), ..Why::new(question, answer, rule) })
+}
+
 /// Explains the state of a node by the event that led to it.
 fn why_in_state(analysis: Analysis, past: Past, machine: &Machine) -> Why {
     let Origin { status, role, event } = analysis.origin(machine);
     let question = question_about_state(machine.id(), status, role);
+    if status == Status::Running
+        && let Some(reason) = following(analysis.world, machine)
+        && let Some(why) = why_follower(question.clone(), past, machine.id(), reason, event)
+    {
+        return why;
+    }
     if let Some(node) = machine.node()
         && event.is_some_and(|event| matches!(event.kind, EventKind::Sight { .. }))
     {
@@ -250,11 +273,6 @@ fn why_in_state(analysis: Analysis, past: Past, machine: &Machine) -> Why {
     }
     match event {
         Some(event) => explained_by(question, past, event),
-        None if (status, role) == (Status::Running, Some(RoleName::Follower)) => Why::new(
-            question,
-            t!("Every server starts as a follower, and waits to hear from a leader."),
-            event::STARTS,
-        ),
         None => {
             let answer = tr!("That began long ago, and the page no longer remembers it.");
             Why { question, answer, ..Why::default() }

@@ -4,10 +4,10 @@ use mini_raft_core::raft::{Index, NodeId, RoleName};
 use mini_raft_core::sim::{Status, World};
 use mini_raft_sim::servers::log_of;
 
-use super::{Why, campaign, entry};
+use super::{Why, entry};
 use crate::analysis::Analysis;
 use crate::analysis::commit::{Commit, commit_of};
-use crate::analysis::role::{Following, following};
+use crate::analysis::role::{Following, Silence, following};
 use crate::{t, text, tr};
 
 fn why(question: String, answer: impl Into<String>) -> Why {
@@ -47,7 +47,7 @@ fn why_silent(server: NodeId, answer: &str) -> Why {
 }
 
 /// Says why a server stays a follower. `None` if it is paused or has lost its disk, which other answers explain.
-fn why_it_follows(server: NodeId, following: Following) -> Option<String> {
+pub(super) fn why_it_follows(server: NodeId, following: Following) -> Option<String> {
     Some(match following {
         Following::Paused | Following::LostDisk => return None,
         Following::NoVote => tr!("It has no vote, so it cannot ask to lead."),
@@ -60,10 +60,22 @@ fn why_it_follows(server: NodeId, following: Following) -> Option<String> {
             )
         }
         Following::Leader { leader, silence: Some(silence) } => text::sentences([
-            campaign::silence(leader, server, silence),
+            why_unheard(leader, server, silence),
             tr!("{server} has not noticed that yet. If its timer runs out, it will ask for votes."),
         ]),
     })
+}
+
+/// Says why a follower no longer hears its leader.
+fn why_unheard(leader: NodeId, follower: NodeId, silence: Silence) -> String {
+    match silence {
+        Silence::Down => text::server::are_down(&[leader]),
+        Silence::Paused => text::server::are_paused(&[leader]),
+        Silence::SteppedDown => tr!("{leader} has stepped down."),
+        Silence::Reelected => tr!("{leader} has stepped down and won another election."),
+        Silence::Removed => tr!("{leader} has removed {follower} from the cluster."),
+        Silence::CutOff => tr!("{leader} can no longer reach {follower}."),
+    }
 }
 
 /// Explains why the leader has not committed an entry of an earlier term. Returns `None` for any other entry.

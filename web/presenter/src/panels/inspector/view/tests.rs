@@ -25,6 +25,11 @@ fn answer(view: &InspectorView) -> &str {
     &view.why.as_ref().expect("a question and its answer").answer
 }
 
+/// Returns the sentences of the events in an answer.
+fn moments(why: &Why) -> Vec<&str> {
+    why.moments.iter().map(|(_, event)| event.as_str()).collect()
+}
+
 #[test]
 fn a_leader_shows_its_state_in_the_sections_of_figure_2() {
     let (sample, leader) = TestRun::with_entry();
@@ -42,7 +47,8 @@ fn a_leader_shows_its_state_in_the_sections_of_figure_2() {
     assert!(
         view.peers.iter().all(|peer| (peer.next_index, peer.match_index) == (3, 2) && peer.note.is_empty())
     );
-    assert!(answer(&view).contains("becomes the leader of term 1: it has 3 votes, and needs 3."));
+    let why = view.why.expect("a question");
+    assert_eq!(moments(&why), [format!("{leader} becomes the leader of term 1 with 3 votes.")]);
 }
 
 #[test]
@@ -53,8 +59,8 @@ fn a_leader_shows_its_storage_and_its_messages_where_they_are_unusual() {
     sample.set("city", "Oslo");
     sample.run_until(|world| world.leading().is_some_and(|node| node.waits_for_disk()));
     let view = inspect(&sample, Selection::Node(leader.0));
-    assert_eq!(value(&view, "Storage", "synced up to").as_deref(), Some("1"));
-    assert_eq!(value(&view, "Storage", "writes not synced").as_deref(), Some("1"));
+    assert_eq!(value(&view, "Storage", "on disk up to entry").as_deref(), Some("1"));
+    assert_eq!(value(&view, "Storage", "writes not yet on disk").as_deref(), Some("1"));
     sample.run_for(100);
     sample.set("city", "Rome");
     sample.run_for(100);
@@ -75,7 +81,7 @@ fn a_leader_says_why_it_leads_also_while_an_entry_waits() {
     let view = inspect(&sample, Selection::Node(leader.0));
     assert_eq!(view.why.expect("a question").question, "Why is entry 2 not committed yet?");
     let why = view.more.iter().find(|why| why.question == format!("Why is {leader} the leader?"));
-    assert!(why.expect("it leads").answer.contains("it has 3 votes"), "{why:?}");
+    assert!(moments(why.expect("it leads"))[0].contains("with 3 votes"), "{why:?}");
 }
 
 #[test]
@@ -108,7 +114,7 @@ fn an_entry_says_why_it_is_not_committed_yet() {
     });
     assert!(
         why.answer.starts_with(&format!(
-            "The leader counts entry 2 on 2 of 5 voters ({holders}). A majority is 3."
+            "The leader counts 2 copies of entry 2 so far (on {holders}). A majority is 3."
         )),
         "{}",
         why.answer
@@ -125,7 +131,9 @@ fn an_entry_says_why_it_is_not_committed_yet() {
 fn a_committed_entry_says_who_knows_it_and_where_it_is() {
     let (sample, leader) = TestRun::with_entry();
     let view = inspect(&sample, Selection::Entry { node: leader.0, index: 2 });
-    assert!(answer(&view).starts_with("It is committed. node-0, node-1, node-2, node-3 and node-4 know it"));
+    assert!(
+        answer(&view).starts_with("Yes, it is committed. node-0, node-1, node-2, node-3 and node-4 know ")
+    );
     assert_eq!(value(&view, "Entry", "command").as_deref(), Some("set “city” to “Oslo”"));
     for node in 0..5 {
         assert_eq!(value(&view, "Where it is", &format!("node-{node}")).as_deref(), Some("applied"));
@@ -150,11 +158,10 @@ fn a_crashed_node_says_what_it_lost_and_what_it_keeps() {
     sample.crash(leader);
     sample.run_for(2_000);
     let view = inspect(&sample, Selection::Node(leader.0));
-    assert_eq!(view.heading, "Down: only its disk is left");
+    assert_eq!(view.heading, "Down, with only its disk left");
     assert_eq!(view.why.as_ref().map(|why| why.question.clone()), Some(format!("Why is {leader} down?")));
-    assert!(
-        answer(&view).starts_with(&format!("{leader} crashes; all of its log was on disk. That was at "))
-    );
+    let why = view.why.as_ref().expect("a question");
+    assert_eq!(moments(why), [format!("{leader} crashes. All of its log was on disk.")]);
     assert_eq!(value(&view, "On disk", "log").as_deref(), Some("1 … 1"));
 }
 
@@ -217,7 +224,7 @@ fn a_link_shows_its_settings() {
     let (mut sample, _) = TestRun::with_leader();
     sample.command(Command::Cut { from: Target::Node(NodeId(1)), to: Target::Node(NodeId(3)), both: false });
     let cut = inspect(&sample, Selection::Link { from: 1, to: 3 });
-    assert_eq!(cut.heading, "node-1 → node-3: cut, it drops everything");
+    assert_eq!(cut.heading, "node-1 → node-3: cut");
     let link = cut.link.expect("settings");
     assert!(link.cut);
     let values = LinkValues { latency_ms_min: 5.0, latency_ms_max: 15.0, loss: 0.0, duplicate: 0.0 };
@@ -258,19 +265,19 @@ fn an_event_says_its_rule_its_cause_and_what_it_led_to() {
     assert_eq!(why.rule.map(|rule| rule.section), Some("§5.2"));
     let cause = &view.related[0];
     assert_eq!(cause.how, Relation::Cause);
-    assert!(cause.text.ends_with("it has 3 votes, and needs 3."), "{}", cause.text);
+    assert!(cause.text.ends_with("It now has 3 votes, and needs at least 3."), "{}", cause.text);
     assert_eq!(view.related.iter().filter(|related| related.how == Relation::Cause).count(), 3, "each vote");
     let back = inspect(&sample, Selection::Event(cause.event));
     assert!(
         back.related.iter().any(|related| related.how == Relation::Effect && related.event == elected.seq)
     );
-    assert!(back.related[0].text.ends_with(": vote granted."), "{}", back.related[0].text);
+    assert!(back.related[0].text.contains(" receives “vote granted” "), "{}", back.related[0].text);
     assert!(
         view.related.iter().any(|related| related.how == Relation::Effect && related.event > elected.seq)
     );
     let chain = view.chain.expect("it did not come of itself");
     assert!(chain.steps[0].text.contains(" counts the vote of "), "{chain:?}");
-    assert_eq!(chain.root, "It began by itself: a timer ran out.");
+    assert_eq!(chain.root, "It began when a timer ran out.");
 }
 
 #[test]
@@ -295,12 +302,12 @@ fn a_lost_election_says_who_was_not_reached() {
     };
     let why = text(&sample, cut);
     assert_eq!(why.question, "What became of its requests for pre-votes?");
-    assert!(why.answer.contains("and got 1 pre-vote"), "{}", why.answer);
+    assert!(why.answer.contains("it asked for pre-votes."), "{}", why.answer);
     assert!(why.answer.contains("The request did not reach"), "{}", why.answer);
     assert!(why.event.is_some());
 }
 
-/// A candidate's log is outdated: the answer says how far each refusing voter is ahead.
+/// A candidate's log is outdated: the answer names each voter that is ahead.
 #[test]
 fn a_candidate_that_is_behind_is_told_so_by_each_voter() {
     let mut setup = mini_raft_core::sim::Setup::default();
@@ -322,9 +329,11 @@ fn a_candidate_that_is_behind_is_told_so_by_each_voter() {
     let why = view.more.iter().find(|why| why.question.contains("not win"));
     let why = why.unwrap_or_else(|| panic!("it stood: {:?}", view.more));
     assert!(why.question.starts_with(&format!("Why did {behind} not win the election of term 2")), "{why:?}");
-    assert_eq!(why.answer.matches("its log is more up-to-date").count(), 3, "{}", why.answer);
-    assert!(why.answer.contains(&format!("{leader} (the receiver is down)")), "{}", why.answer);
-    assert!(why.answer.contains(" Then: node-"), "{}", why.answer);
+    let ahead: Vec<NodeId> = (0..5).map(NodeId).filter(|node| ![leader, behind].contains(node)).collect();
+    let refused = format!("{} refused, because their logs were more up-to-date.", text::names(&ahead));
+    assert!(why.answer.contains(&refused), "{}", why.answer);
+    assert!(why.answer.contains(&format!("{leader} was down.")), "{}", why.answer);
+    assert!(moments(why)[0].starts_with(&behind.to_string()), "{why:?}");
     assert_eq!(why.rule.map(|rule| rule.section), Some("§5.2"));
 }
 
@@ -336,9 +345,9 @@ fn a_follower_says_why_it_does_not_lead() {
     assert!(view.more.iter().all(|why| !why.question.contains("not win")), "{:?}", view.more);
     let follower = other_than(leader, 1);
     let view = inspect(&sample, Selection::Node(follower.0));
-    let why = view.more.iter().find(|why| why.question == format!("Why does {follower} not lead?"));
-    let why = why.expect("it is asked");
-    assert!(why.answer.starts_with(&format!("{leader} leads term 1")), "{}", why.answer);
+    let why = view.why.expect("it is asked");
+    assert_eq!(why.question, format!("Why is {follower} a follower?"));
+    assert!(why.answer.starts_with(&format!("{leader} leads.")) && why.moments.is_empty(), "{why:?}");
 }
 
 /// Nodes and entries have questions about possible elections, crashes and losses.
@@ -359,11 +368,11 @@ fn nodes_and_entries_answer_what_if_questions() {
         world.machine(leader).and_then(|machine| machine.node()).is_some_and(|node| node.waits_for_disk())
     });
     let entry = Selection::Entry { node: leader.0, index: 2 };
-    assert!(answer_to(&sample, entry, "Could entry 2 still be lost?").starts_with("Yes: "));
+    assert!(answer_to(&sample, entry, "Could entry 2 still be lost?").starts_with("Yes. "));
     let question = format!("What would {leader} lose if it crashed now?");
-    assert!(answer_to(&sample, Selection::Node(leader.0), &question).starts_with("From its log: entry 2"));
+    assert!(answer_to(&sample, Selection::Node(leader.0), &question).starts_with("It would lose entry 2"));
     sample.run_for(300);
-    assert!(answer_to(&sample, entry, "Could entry 2 still be lost?").starts_with("No, "));
+    assert!(answer_to(&sample, entry, "Why can entry 2 not be lost?").starts_with("Every majority"));
     assert!(answer_to(&sample, Selection::Node(leader.0), &question).starts_with("Nothing that it must"));
 }
 
@@ -388,7 +397,7 @@ fn a_selection_links_to_the_events_that_caused_its_state() {
     let lost = inspect(&sample, Selection::Event(lost.expect("it is cut").seq));
     assert_eq!(lost.why.and_then(|why| why.rule).map(|rule| rule.section), Some("§2"));
     let texts: Vec<&str> = lost.related.iter().map(|related| related.text.as_str()).collect();
-    assert!(texts[0].starts_with(&format!("{leader} sends {other} a message")), "{texts:?}");
+    assert!(texts[0].starts_with(&format!("{leader} sends “heartbeat” to {other}")), "{texts:?}");
     assert!(texts[1].ends_with("is cut."), "{texts:?}");
     assert!(lost.sections.iter().any(|section| section.title == "Message"));
 }
@@ -400,7 +409,7 @@ fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
     session.update(SelectionMsg::Select(Selection::Entry { node: 0, index: 3 }));
     let more = inspector_view(&session, Parts::ALL).more;
     let why = more.iter().find(|why| why.question == "Could entry 3 still be lost?").expect("it is asked");
-    assert!(why.answer.starts_with("Yes: node-4 could still replace it once it is back."), "{}", why.answer);
+    assert!(why.answer.starts_with("Yes. node-4 could still replace it once it is back."), "{}", why.answer);
     assert!(why.answer.contains("node-2 and node-3 would vote for it"), "{}", why.answer);
 }
 
@@ -442,7 +451,10 @@ fn a_new_leader_with_older_entries_says_what_it_waits_for() {
     let view = inspector_view(&figure_8_at(109), Parts::ALL);
     let text = answer(&view);
     assert!(text.contains("an entry of term 4, this one is committed with it"), "{text}");
-    assert!(text.contains("counts entry 4 on 2 of 5 voters (node-0 and node-1). A majority is 3."), "{text}");
+    assert!(
+        text.contains("counts 2 copies of entry 4 so far (on node-0 and node-1). A majority is 3."),
+        "{text}"
+    );
     assert!(!text.contains("is down") && !text.contains("is broken"), "{text}");
 }
 

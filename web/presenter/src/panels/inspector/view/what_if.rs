@@ -4,12 +4,13 @@
 use mini_raft_core::raft::{Clause, EntryId, NodeId};
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_course::what_if::risk::Risk;
 use mini_raft_course::what_if::safety::{log_guarantees_hold, ruled_out_by};
 
 use super::Why;
-use super::entry::STAYS;
+use super::entry::{STAYS, why_no_guarantee};
 use super::event::STABLE;
-use crate::analysis::commit::fate;
+use crate::analysis::commit::{Commit, fate};
 use crate::analysis::crash::crash_loss;
 use crate::text;
 use crate::text::what_if;
@@ -30,16 +31,34 @@ pub(super) fn would_lose(world: &World, machine: &Machine) -> Why {
     what_if_question(question, what_if::crash_loss(&crash_loss(machine), log_guarantees_hold(world)), STABLE)
 }
 
-/// Answers whether this entry of a node's log can still be lost.
-pub(super) fn can_be_lost(world: &World, node: NodeId, id: EntryId) -> Why {
+/// Answers whether this entry of a node's log can still be lost, or why it cannot. `None` if the answer about its
+/// `commit` has said as much.
+pub(super) fn can_be_lost(world: &World, node: NodeId, id: EntryId, commit: &Commit) -> Option<Why> {
     let answer = if let Some(why) = why_unknown(world) {
         why
     } else if ruled_out_by(world, id).is_some() {
-        "Yes: nothing can save it, whichever server is elected.".to_owned()
+        "Yes. Nothing can save it, whichever server is elected.".to_owned()
     } else {
-        text::entry::risk(&fate(world, node, id))
+        let fate = fate(world, node, id);
+        let doubt = why_no_guarantee(world);
+        match (&fate.risk, commit) {
+            (Risk::Safe, Commit::Committed { .. }) if doubt.is_none() => {
+                let answer = format!("{} This holds as long as no disk is lost.", text::entry::WHY_SAFE);
+                return Some(what_if_question(
+                    format!("Why can entry {} not be lost?", id.index),
+                    answer,
+                    UP_TO_DATE,
+                ));
+            }
+            (Risk::NotGuaranteed, Commit::Committed { .. }) | (Risk::Hidden, Commit::Hidden) => return None,
+            (Risk::NotGuaranteed | Risk::Undecided, _) => {
+                let reason = doubt.unwrap_or("The servers disagree about the members.");
+                text::sentences([&text::entry::risk(&fate), reason])
+            }
+            _ => text::entry::risk(&fate),
+        }
     };
-    what_if_question(format!("Could entry {} still be lost?", id.index), answer, STAYS)
+    Some(what_if_question(format!("Could entry {} still be lost?", id.index), answer, STAYS))
 }
 
 fn what_if_question(question: String, answer: String, rule: Clause) -> Why {

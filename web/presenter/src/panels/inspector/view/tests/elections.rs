@@ -37,7 +37,7 @@ fn a_former_leader_and_its_successor_say_why_it_stopped_leading() {
         for node in [old, sample.world().leader().expect("a successor")] {
             let why = answer_to(&sample, node, &question);
             assert_eq!(why.event, Some(end.seq));
-            assert!(why.answer.starts_with(&text::event(end)), "{why:?}");
+            assert_eq!(why.moments.last(), Some(&(text::moment(end.at), text::event(end))));
         }
     }
 }
@@ -77,17 +77,19 @@ fn a_leader_without_a_majority_names_the_faults_behind_that() {
         let done: Vec<&Event> = done.collect();
 
         let why = answer_to(&sample, leader, "stop leading");
-        let steps_down = format!(
-            "{leader} steps down in term 1: it has recently heard from only 2 of 5 voters, and needs 3."
-        );
-        assert!(
-            why.answer.starts_with(&steps_down) && why.answer.ends_with(&text::event(done[0])),
-            "{why:?}"
-        );
+        let steps_down =
+            format!("{leader} steps down in term 1. It no longer hears from enough servers that can vote.");
+        assert_eq!(moments(&why), [text::event(done[0]), steps_down]);
         let view = inspect(&sample, Selection::Event(why.event.expect("it is remembered")));
         let causes = view.related.iter().filter(|related| related.how == Relation::Cause);
-        assert!(causes.map(|cause| cause.event).eq(done.iter().map(|event| event.seq)), "{:?}", view.related);
-        assert_eq!(view.chain.expect("a chain").root, "It began by hand, or with a step of the scenario.");
+        let mut causes: Vec<u64> = causes.map(|cause| cause.event).collect();
+        let chain = view.chain.as_ref().expect("a chain");
+        // A single cause stands only in the chain.
+        if done.len() == 1 {
+            causes.push(chain.steps[0].event);
+        }
+        assert!(causes.into_iter().eq(done.iter().map(|event| event.seq)), "{view:?}");
+        assert_eq!(chain.root, "It began by hand, or with a step of the scenario.");
     }
 }
 
@@ -109,7 +111,8 @@ fn a_leader_that_cannot_be_heard_is_not_said_to_reset_the_timer() {
             sample.command(command);
         }
         sample.run_for(40);
-        let answer = answer_to(&sample, follower, "not lead?").answer;
+        let view = inspect(&sample, Selection::Node(follower.0));
+        let answer = answer(&view);
         assert!(answer.contains(&format!("{leader} {state}.")) && !answer.contains("leads"), "{answer}");
     }
 }
@@ -131,13 +134,14 @@ fn a_pre_vote_is_explained_by_its_last_round_alone() {
         let timeout = sample.events.iter().rfind(is_timeout).expect("it asks again and again").clone();
         sample.events.retain(|event| event.at + Micros::from_millis(100) >= timeout.at);
         let answer = answer_to(&sample, cut, "its requests").answer;
-        assert!(answer.contains(&format!(" at {}, ", text::moment(timeout.at))), "{answer}");
+        assert!(answer.contains(&format!("At {} ", text::moment(timeout.at))), "{answer}");
         let is_refused = sample.events.iter().any(|event| {
             event.seq > timeout.seq
                 && event.node == Some(voter)
                 && matches!(event.kind, EventKind::Fact(Fact::VoteRefused { .. }))
         });
-        assert_eq!(answer.contains(&format!("{voter} refused")), is_refused, "{answer}");
+        let mut refusals = answer.split(". ").filter(|sentence| sentence.contains(" refused, "));
+        assert_eq!(refusals.any(|sentence| sentence.contains(&voter.to_string())), is_refused, "{answer}");
     }
 }
 
@@ -149,7 +153,7 @@ fn a_campaign_that_a_crash_ended_is_over() {
     sample.run_for(1_000);
     sample.crash(cut);
     sample.restart(cut);
-    assert!(answer_to(&sample, cut, "not stand").question.starts_with("Why did "));
+    assert!(answer_to(&sample, cut, "not start an election").question.starts_with("Why did "));
 }
 
 #[test]

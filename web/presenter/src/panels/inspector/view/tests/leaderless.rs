@@ -10,22 +10,25 @@ fn without_a_leader_the_real_situation_is_described() {
     let mut sample = TestRun::new(mini_raft_core::sim::Setup::default());
     let start = inspect(&sample, Selection::Nothing);
     assert_eq!(start.heading, "Nobody leads at the moment");
-    assert!(answer(&start).starts_with("No node asks for votes yet."), "{}", answer(&start));
+    assert!(answer(&start).starts_with("No server asks for votes yet."), "{}", answer(&start));
     let first = answer(&start).split("That will probably be ").nth(1).expect("it names one").to_owned();
 
     sample.run_until(|world| candidates(world).any(|node| node.role() == RoleName::PreCandidate));
     let asking = inspect(&sample, Selection::Nothing);
     assert_eq!(asking.heading, "An election is under way");
     let first = first.trim_end_matches('.');
-    assert!(answer(&asking).starts_with(&format!("{first} has ")), "{}", answer(&asking));
+    assert!(answer(&asking).starts_with(&format!("{first} asks ")), "{}", answer(&asking));
     assert!(
-        answer(&asking).contains("of the 3 pre-votes that it needs to stand in term 1"),
+        answer(&asking).contains("pre-votes for term 1. It has 1 of the 3 that it needs."),
         "{}",
         answer(&asking)
     );
 
     sample.run_until(|world| candidates(world).any(|node| node.role() == RoleName::Candidate));
-    assert!(answer(&inspect(&sample, Selection::Nothing)).contains("of the 3 votes that it needs in term 1"));
+    assert!(
+        answer(&inspect(&sample, Selection::Nothing))
+            .contains("a candidate in term 1. No vote for it is counted yet.")
+    );
 }
 
 /// With one disk lost, two crashes are enough to prevent all elections. With three disks lost, no restart helps.
@@ -42,14 +45,14 @@ fn without_the_votes_of_lost_disks_nobody_can_be_elected() {
     let lost = other_than(leader, 1);
     wipe(&mut sample, lost);
     let node = inspect(&sample, Selection::Node(lost.0));
-    assert_eq!(node.heading, "Without a vote in term 1: it lost its disk");
+    assert_eq!(node.heading, "Without a vote in term 1, because it lost its disk");
     for down in [leader, other_than(leader, 2)] {
         sample.crash(down);
     }
     sample.run_for(2_000);
     let view = inspect(&sample, Selection::Nothing);
     assert_eq!(view.heading, "Nobody can be elected");
-    assert!(answer(&view).contains("are down: restart them."), "{}", answer(&view));
+    assert!(answer(&view).contains("are down. Restart them."), "{}", answer(&view));
     let says = format!("{lost} has no vote, since it lost its disk.");
     assert!(answer(&view).ends_with(&says), "{}", answer(&view));
 
@@ -61,7 +64,7 @@ fn without_the_votes_of_lost_disks_nobody_can_be_elected() {
     sample.run_for(2_000);
     let view = inspect(&sample, Selection::Nothing);
     assert_eq!(view.heading, "Nobody can be elected");
-    assert!(answer(&view).ends_with("So no leader can ever be elected: go back to an earlier moment."));
+    assert!(answer(&view).ends_with("So no leader can ever be elected. Go back to an earlier moment."));
 }
 
 /// With three of five nodes down, the inspector says that nobody can be elected, and which nodes must come back.
@@ -75,7 +78,7 @@ fn without_a_majority_it_says_who_could_restore_it() {
     let view_of = |sample: &TestRun| inspect(sample, Selection::Nothing);
     let view = view_of(&sample);
     assert_eq!(view.heading, "Nobody can be elected");
-    assert!(answer(&view).starts_with("No node can get more than 2 votes"));
+    assert!(answer(&view).starts_with("No server can get more than 2 votes"));
     assert!(answer(&view).contains("needs 3."), "{}", answer(&view));
     for node in down {
         assert!(answer(&view).contains(&node.to_string()), "{}", answer(&view));
@@ -88,5 +91,5 @@ fn without_a_majority_it_says_who_could_restore_it() {
             sample.command(Command::Cut { from: link.0, to: link.1, both: false });
         }
     }
-    assert!(answer(&view_of(&sample)).contains("Links are cut: heal them."), "one direction is not enough");
+    assert!(answer(&view_of(&sample)).contains("Links are cut. Heal them."), "one direction is not enough");
 }
