@@ -6,6 +6,7 @@ import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 import { choose, frame, goTo, isInSight, select, time } from "./page-actions.mjs";
 
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
+const FIGURE_8 = "#s=commit_figure8_old_term_not_counted";
 const AFTER_A_SECOND = { fragment: "#s=default&t=1000000" };
 
 const lines = (page) => page.locator(".story li");
@@ -22,6 +23,14 @@ async function act(page, server, item) {
 async function settled(page) {
   await frame(page);
   await frame(page);
+}
+
+async function scrollToTop(page) {
+  await settled(page);
+  await page.locator(".story").hover();
+  await page.mouse.wheel(0, -2_000);
+  await eventually(page, "the reader is at the top", () => document.querySelector(".story").scrollTop === 0);
+  await settled(page);
 }
 
 pageTest("After a crash and a split, the story says who led when and why the last leader stepped down", { ...LAPTOP, ...AFTER_A_SECOND }, async ({ page }) => {
@@ -76,15 +85,91 @@ pageTest("The story follows the present, but not while somebody reads an earlier
   assert.ok(await isInSight(present));
   assert.ok((await page.locator(".story").evaluate((story) => story.scrollTop)) > 0, "not all lines fit");
 
-  await page.locator(".story").hover();
-  await page.mouse.wheel(0, -2_000);
-  await eventually(page, "the reader is at the top", () => document.querySelector(".story").scrollTop === 0);
-  await settled(page);
+  await scrollToTop(page);
   await page.mouse.move(0, 0);
-  await goTo(page, 400);
+  await page.getByRole("button", { name: "Play", exact: true }).click();
   await line(page, "wins term 5").waitFor();
   await settled(page);
   assert.equal(await page.locator(".story").evaluate((story) => story.scrollTop), 0);
+});
+
+const RETURNS = {
+  "jumps in time": (page) => goTo(page, 400),
+  acts: (page) => page.getByRole("button", { name: "Send", exact: true }).click(),
+  "scrolls to the present": async (page) => {
+    await page.locator(".story [aria-current]").evaluate((present) => present.scrollIntoView({ block: "center" }));
+    await settled(page);
+    await page.getByRole("button", { name: "Play", exact: true }).press("Enter");
+    await line(page, "wins term 5").waitFor();
+  },
+};
+for (const [how, comeBack] of Object.entries(RETURNS)) {
+  pageTest(`The story follows again once the reader ${how}`, { ...LAPTOP, fragment: `${FIGURE_8}&t=125000` }, async ({ page }) => {
+    await scrollToTop(page);
+    const present = page.locator(".story [aria-current]");
+    assert.ok(!(await isInSight(present)));
+    await comeBack(page);
+    await eventually(page, "the present is in sight", () => {
+      const room = document.querySelector(".story").getBoundingClientRect();
+      const { top, bottom } = document.querySelector(".story [aria-current]").getBoundingClientRect();
+      return top >= room.top && bottom <= room.bottom;
+    });
+  });
+}
+
+pageTest("Each coming key moment stays under the pointer, so a double click leads there", { ...LAPTOP, fragment: `${FIGURE_8}&t=1000` }, async ({ page }) => {
+  const moments = page.locator(".story .key-moment");
+  for (let position = 0; position < (await moments.count()); position++) {
+    await page.goto("about:blank");
+    await page.goBack();
+    await page.evaluate((fragment) => (location.hash = fragment), `${FIGURE_8}&t=1000`);
+    await eventually(page, "all key moments are to come", () => document.querySelector('.key-moment[data-past="false"]:not(.key-moment ~ *)'));
+    const moment = moments.nth(position);
+    await moment.scrollIntoViewIfNeeded();
+    await settled(page);
+    const before = await moment.boundingBox();
+    await page.mouse.dblclick(before.x + before.width / 2, before.y + before.height / 2, { delay: 50 });
+    await moment.locator("[aria-current]").waitFor();
+    await settled(page);
+    assert.ok(Math.abs((await moment.boundingBox()).y - before.y) <= 1, `key moment ${position}`);
+  }
+});
+
+pageTest("The present has a mark that the pointer does not give, and a clicked line's marks go with the run", { ...LAPTOP, ...AFTER_A_SECOND }, async ({ page }) => {
+  await act(page, "node-3", "Crash");
+  await goTo(page, 1_600);
+  const marked = () => page.locator(".story li > button").evaluateAll((all) => all.map((button) => getComputedStyle(button, "::after").content !== "none"));
+  await lines(page).first().hover();
+  assert.deepEqual(await marked(), [false, false, true]);
+  await lines(page).first().getByRole("button").click();
+  await page.locator('.stage [data-cause="true"]').first().waitFor({ state: "attached" });
+  await settled(page);
+  assert.deepEqual(await marked(), [true, false, false]);
+  await page.getByRole("button", { name: "Play", exact: true }).click();
+  await eventually(page, "the marks are gone", () => !document.querySelector('.stage [data-cause="true"]'));
+});
+
+pageTest("The rows of a leader keep their places while its reason changes", { ...LAPTOP, ...AFTER_A_SECOND }, async ({ page }) => {
+  await page.getByRole("tab", { name: "Inspector" }).click();
+  const questions = new Set();
+  const places = new Set();
+  for (let ms = 1_000; ms < 1_300; ms += 10) {
+    await goTo(page, ms);
+    await frame(page);
+    questions.add(await page.locator(".inspector .why > b").textContent());
+    const rows = page.locator(".inspector :is(.raft-state dd, .peers tr)");
+    places.add(String(await rows.evaluateAll((all) => all.map((row) => row.getBoundingClientRect().top))));
+  }
+  assert.ok(questions.size > 1);
+  assert.equal(places.size, 1, [...places].join("\n"));
+});
+
+pageTest("On a phone, a key moment brings the stage into sight", { viewport: { width: 360, height: 640 }, fragment: `${FIGURE_8}&t=1000` }, async ({ page }) => {
+  await page.locator(".story .key-moment").nth(2).getByRole("button").click();
+  await eventually(page, "three key moments are past", () => document.querySelectorAll('.key-moment[data-past="true"]').length === 3);
+  await settled(page);
+  const ring = await page.locator(".ring").boundingBox();
+  assert.ok(ring.y >= -1 && ring.y + ring.height <= 641, JSON.stringify(ring));
 });
 
 pageTest("The description heads the story, and a coming key moment leads there", { ...LAPTOP, fragment: "#s=commit_figure8_old_term_not_counted&t=1000" }, async ({ page }) => {

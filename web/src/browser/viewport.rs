@@ -39,6 +39,14 @@ pub fn reveal_stage() {
     reveal_first(".ring");
 }
 
+/// Brings the servers into sight if this element stands below them, as on a phone. Beside them, it must not move.
+pub fn reveal_stage_above(element: &Element) {
+    let top = element.get_bounding_client_rect().top();
+    if let Some(ring) = find(".ring").filter(|ring| ring.get_bounding_client_rect().bottom() <= top) {
+        reveal(&ring);
+    }
+}
+
 /// Reveals the first element that matches the selector, if there is one.
 pub fn reveal_first(selector: &str) {
     if let Some(element) = find(selector) {

@@ -355,9 +355,13 @@ impl<'a> Screen<'a> {
     }
 
     fn compare_health(&mut self) {
-        let health = overview(self.session.analysis()).health;
-        let (has_leader, is_stuck) =
-            (matches!(health, Health::Healthy | Health::Degraded), health == Health::NoMajority);
+        let overview = overview(self.session.analysis());
+        let health = overview.health;
+        let has_leader = matches!(health, Health::Healthy | Health::SeveralLeaders | Health::Degraded);
+        let is_stuck = health == Health::NoMajority;
+        if health == Health::Healthy {
+            self.agree("leaders of a healthy cluster", overview.leaders == 1, &overview);
+        }
         if let Statement::State(state) = &self.statement {
             let holds = match state {
                 State::Leading { .. } | State::Copying { .. } => has_leader,

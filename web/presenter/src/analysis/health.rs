@@ -1,16 +1,18 @@
 //! The states of a cluster, summed up in one verdict.
 
-use mini_raft_core::raft::NodeId;
+use mini_raft_core::raft::{NodeId, RoleName};
 use mini_raft_sim::servers::{are_connected, groups, reaches};
 
 use super::election::SlowNetwork;
-use super::states::{State, working_leader};
+use super::states::{State, runs, working_leader};
 use super::{Analysis, is_untracked, servers};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Health {
-    /// The leader reaches all voters.
+    /// The only leader reaches all voters.
     Healthy,
+    /// A leader reaches all its voters, but another server leads too.
+    SeveralLeaders,
     /// The leader reaches a majority, but not all voters.
     Degraded,
     /// There is no leader with a majority, but a majority could elect one.
@@ -32,7 +34,12 @@ impl Analysis<'_> {
             return Health::Untracked(node.id());
         }
         if let Some(leader) = working_leader(self.world) {
-            return if self.reaches_all_voters(leader.id()) { Health::Healthy } else { Health::Degraded };
+            if !self.reaches_all_voters(leader.id()) {
+                return Health::Degraded;
+            }
+            let running = servers(self.world).filter(|node| runs(self.world, node.id()));
+            let is_only_leader = running.filter(|node| node.role() == RoleName::Leader).count() == 1;
+            return if is_only_leader { Health::Healthy } else { Health::SeveralLeaders };
         }
         let verdict = self.states().into_iter().find_map(|state| match state {
             State::TooSlow(slow) => Some(Health::TooSlow(slow)),

@@ -7,6 +7,7 @@ mod elections;
 mod entries;
 mod groups_and_votes;
 mod leases;
+mod separations;
 
 use mini_raft_core::raft::{EntryId, Index, NodeId, RoleName};
 use mini_raft_core::rng::Rng;

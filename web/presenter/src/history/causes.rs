@@ -280,16 +280,25 @@ pub(super) fn cause_of_loss<'a>(past: Past<'a>, lost: &Event) -> Option<&'a Even
         (DropReason::Cut, Endpoint::Node(from), Endpoint::Node(to)) => {
             faults.find(|event| matches!(&event.kind, EventKind::Fault(done) if cuts(done, *from, *to)))
         }
-        (DropReason::Down, _, Endpoint::Node(to)) => faults
-            .find(|event| event.node == Some(*to) && matches!(event.kind, EventKind::Crash { .. })),
+        (DropReason::Down, _, Endpoint::Node(to)) => {
+            faults.find(|event| event.node == Some(*to) && matches!(event.kind, EventKind::Crash { .. }))
+        }
         (DropReason::ByHand, ..) => {
             faults.find(|event| matches!(event.kind, EventKind::Fault(Command::Drop(_))))
         }
-        (DropReason::Lost, ..) => faults.find(|event| {
-            matches!(&event.kind, EventKind::Fault(Command::Network { change, .. }) if change.loss.is_some())
+        (DropReason::Lost, ..) => faults.find(|event| match &event.kind {
+            EventKind::Fault(Command::Network { from: senders, to: receivers, change }) => {
+                change.loss.is_some() && includes(*senders, from) && includes(*receivers, to)
+            }
+            _ => false,
         }),
         _ => None,
     }
+}
+
+/// Whether one end of a change of the network applies to this end of a message. `None` applies to all.
+fn includes(changed: Option<Target>, end: &Endpoint) -> bool {
+    changed.is_none_or(|changed| matches!(end, Endpoint::Node(id) if changed == Target::Node(*id)))
 }
 
 /// Returns the latest event that cut this direction of a link, if it is still remembered.

@@ -5,6 +5,7 @@ pub mod client_calls;
 pub mod diagram_data;
 pub mod event_filter;
 pub mod important_events;
+pub(crate) mod lost_entries;
 pub mod past_events;
 pub mod related_events;
 pub(crate) mod silence;

@@ -2,6 +2,7 @@
 //!
 //! Some events repeat for ever: a leader's commits, an isolated candidate's elections, a server's snapshots. Of such a
 //! series, the first and the latest event are kept, and between them one in every [`THINNED_SPAN`] events of the run.
+//! Leaving one out never makes a pause that is longer than [`PAUSE_MAX`].
 
 use std::collections::VecDeque;
 
@@ -17,6 +18,8 @@ use crate::msg::is_you;
 const EVENTS_MAX: usize = 4_000;
 /// An event that is left out lies at most this many events before one that is kept. That limits the replay after a cut.
 const THINNED_SPAN: u64 = 2_000;
+/// Failed elections or snapshots share a line as long as they follow each other within this time.
+pub(crate) const PAUSE_MAX: Micros = Micros::from_millis(1_000);
 
 /// The events of a branch's story, including those after the present moment.
 #[derive(Clone, Debug, Default)]
@@ -86,12 +89,14 @@ impl StoryEvents {
             .take_while(|(_, kept)| series(kept).is_some() && event.seq - kept.seq <= THINNED_SPAN)
             .filter(|(_, kept)| series(kept) == Some(own_series));
         let (latest, _) = same.next()?;
-        same.next().map(|_| latest)
+        let (_, previous) = same.next()?;
+        let is_timed = matches!(own_series, Series::FailedElections(_) | Series::Snapshots(_));
+        (!is_timed || event.at <= previous.at + PAUSE_MAX).then_some(latest)
     }
 }
 
 /// Returns whether the story may tell an event. It leaves out votes, pre-votes, and what is done to single messages
-/// and timers.
+/// and timers. A skipped step changes nothing, and if a server has refused it, the story tells that refusal.
 pub(crate) fn is_in_story(kind: &EventKind) -> bool {
     match kind {
         EventKind::Fact(Fact::RoleChanged { from, to, .. }) => {
@@ -124,7 +129,6 @@ pub(crate) fn is_in_story(kind: &EventKind) -> bool {
         | EventKind::Resume
         | EventKind::Snapshot { .. }
         | EventKind::Sight { .. }
-        | EventKind::Skipped { .. }
         | EventKind::Violation(_) => true,
         _ => false,
     }

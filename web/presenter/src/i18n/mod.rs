@@ -68,6 +68,14 @@ pub fn in_english<T>(words: impl FnOnce() -> T) -> T {
     result
 }
 
+/// Words something in the language of the page, although it stands in a part that stays English.
+pub(crate) fn in_page_language<T>(words: impl FnOnce() -> T) -> T {
+    let is_in_english_part = IS_IN_ENGLISH_PART.replace(|| false);
+    let result = words();
+    IS_IN_ENGLISH_PART.set(is_in_english_part);
+    result
+}
+
 /// Returns the translation of a key, or else its English. Never pass it what a user has written.
 pub fn translate(key: &str) -> &str {
     catalogue().and_then(|catalogue| catalogue.get(key)).unwrap_or_else(|| english(key))

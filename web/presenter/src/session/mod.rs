@@ -112,6 +112,8 @@ pub struct PageSession {
     typed_timers: Option<TypedSettings>,
     /// What the browser has to do.
     pub outbox: Outbox,
+    /// How often the user has acted on the run, or moved it in time other than by playing.
+    pub intervention_count: u64,
     branching: Branching,
     refused_move: Option<by_hand::Refused>,
     sent_requests: u64,
@@ -144,6 +146,7 @@ impl PageSession {
             log_loader: LogLoader::default(),
             share: ShareView::default(),
             outbox: Outbox::default(),
+            intervention_count: 0,
             branching: Branching::default(),
             refused_move: None,
             sent_requests: 0,
@@ -317,6 +320,7 @@ impl PageSession {
 
     /// Hands a message to the part of the session that it is for.
     fn route(&mut self, msg: Msg) {
+        self.intervention_count += u64::from(is_intervention(&msg));
         let shows_lesson = self.shows_lesson();
         let tells_story = self.faq_caption().is_some();
         let PageSession { player, outbox, .. } = self;
@@ -528,5 +532,21 @@ fn moves_forward(msg: &Msg) -> bool {
         msg,
         Msg::Playback(Play | TogglePlay | StepForward | RunTo { .. } | SkipAhead)
             | Msg::Selection(SelectionMsg::StepEvent(Direction::Next) | SelectionMsg::NextInDiagram)
+    )
+}
+
+/// Whether a message acts on the run, or moves it in time other than by playing.
+fn is_intervention(msg: &Msg) -> bool {
+    use PlaybackMsg::{RunTo, Seek, SkipAhead, StepBack, StepForward, StepKeyMoment};
+    use SelectionMsg::{JumpToEvent, StepEvent};
+    matches!(
+        msg,
+        Msg::Cluster(_)
+            | Msg::Branch(_)
+            | Msg::ByHand(_)
+            | Msg::Playback(
+                StepForward | StepBack | Seek { .. } | RunTo { .. } | StepKeyMoment(_) | SkipAhead
+            )
+            | Msg::Selection(JumpToEvent { .. } | StepEvent(_))
     )
 }

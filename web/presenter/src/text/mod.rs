@@ -208,6 +208,11 @@ pub fn log_end(id: EntryId) -> String {
     }
 }
 
+/// Says that all links of a server are cut.
+pub(crate) fn cut_off(server: impl std::fmt::Display) -> String {
+    tr!("{server} is cut off.")
+}
+
 /// Returns the readable name of a property: `Election safety` for `election-safety`.
 pub fn property(name: &str) -> String {
     let Some(property) = Property::ALL.iter().find(|property| property.name() == name) else {

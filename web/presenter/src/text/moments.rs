@@ -3,7 +3,7 @@
 use mini_raft_core::scenario::{KeyMoment, limits};
 use mini_raft_core::time::Micros;
 
-use crate::i18n::{Phrase, translation_in};
+use crate::i18n::{Phrase, in_page_language, translation_in};
 use crate::msg::Direction;
 use crate::{phrase, t};
 
@@ -16,6 +16,11 @@ pub const LAST: Phrase = phrase!("That was the last key moment.");
 /// Returns the translation of a key moment's title. Only the titles of the library have one.
 pub(crate) fn translated_title(moment: &KeyMoment) -> Option<&'static str> {
     translation_in("key moment", &moment.title)
+}
+
+/// Like [`translated_title`], also in a part of the page that stays English.
+pub(crate) fn title_in_page_language(moment: &KeyMoment) -> Option<&'static str> {
+    in_page_language(|| translated_title(moment))
 }
 
 /// Notice when no event changes the course of the run near the present moment.

@@ -55,6 +55,7 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
     view! {
         <div class="inspector" data-hue=move || view.read().term.and_then(hue)>
             <h2 class="inspector-heading" hidden=move || heading.read().is_empty()>{move || explained(heading.get())}</h2>
+            <Show when=move || view.read().is_state_first><State view/></Show>
             <Show when=move || view.read().why.is_some()>
                 <MainQuestion heading_terms why/>
             </Show>
@@ -63,16 +64,25 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
             {move || first_direction.get().map(|_| view! { <Directions view/> })}
             <Show when=move || view.read().chain.is_some()><Chain view/></Show>
             <Questions view known=main_terms is_what_if=false/>
-            <Sections view class="raft-state" of=|view| &view.state/>
-            <Show when=move || !view.read().peers.is_empty()>
-                <For each=move || view.read().node() key=|leader| *leader let:leader><Peers view leader/></For>
-            </Show>
+            <Show when=move || !view.read().is_state_first><State view/></Show>
             <Questions view known=main_terms is_what_if=true/>
             <Sections view class="other-fields" of=|view| &view.sections/>
             <Show when=move || !view.read().related.is_empty()><Related view/></Show>
             <button class="close" type="button" aria-label=t!("Close") on:click=move |_| dispatcher.select(Selection::Nothing)>"×"</button>
         </div>
     }
+}
+
+/// The state of a server, as in Figure 2.
+#[component]
+fn State(view: Signal<InspectorView>) -> impl IntoView {
+    view! {
+        <Sections view class="raft-state" of=|view| &view.state/>
+        <Show when=move || !view.read().peers.is_empty()>
+            <For each=move || view.read().node() key=|leader| *leader let:leader><Peers view leader/></For>
+        </Show>
+    }
+    .into_any()
 }
 
 /// Groups of fields.

@@ -1,7 +1,8 @@
 //! The story of a run: who wins, who steps down and why, and what happens to servers, links and logs.
 //!
-//! Events that say the same share a line, such as the commits of one leader. A line of the past tells only the past. The
-//! lines after the present moment are those of the known future, to which the user can return.
+//! Events that say the same share a line if they are close in time. The commits of a leader are a note on its line.
+//! A line of the past tells only the past. The lines after the present moment are those of the known future, to which
+//! the user can return.
 
 mod teller;
 #[cfg(test)]
@@ -9,8 +10,12 @@ mod tests;
 
 use mini_raft_core::raft::{Configuration, Index, NodeId, RoleReason, Term};
 use mini_raft_core::sim::{Event, World};
+use mini_raft_core::time::Micros;
 
 use self::teller::Teller;
+
+/// Events within this time of a line's first one need no time of their own.
+const AT_ONCE: Micros = Micros::from_millis(100);
 
 /// One line of the story.
 #[derive(Debug)]
@@ -20,6 +25,10 @@ pub(crate) struct Line<'a> {
     pub(crate) happening: Happening<'a>,
     /// The highest term in which a running server leads after this line.
     pub(crate) led_term: Option<Term>,
+    /// The time of the latest event that shares the line, unless that follows the first one at once.
+    pub(crate) until: Option<Micros>,
+    /// The number of servers that the run has had so far.
+    pub(crate) server_count: u32,
 }
 
 /// What a line tells.

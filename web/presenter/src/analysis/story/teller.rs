@@ -1,11 +1,13 @@
 //! Turns the events of a story into lines, and decides which events share one.
 
+use mini_raft_core::check::Property;
 use mini_raft_core::raft::{Fact, Index, NodeId, RoleName, RoleReason, Sight, Term};
 use mini_raft_core::sim::event::SnapshotOrigin;
-use mini_raft_core::sim::{Command, Event, EventKind, World};
+use mini_raft_core::sim::{Command, Event, EventKind, Target, World};
+use mini_raft_core::time::Micros;
 
-use super::{Commits, Happening, Line};
-use crate::history::story_events::is_failed_election;
+use super::{AT_ONCE, Commits, Happening, Line};
+use crate::history::story_events::{PAUSE_MAX, is_failed_election};
 
 /// The story so far.
 pub(super) struct Teller<'a, 'w> {
@@ -16,9 +18,16 @@ pub(super) struct Teller<'a, 'w> {
     leaders: Vec<Leader>,
     /// The highest index that any leader has committed.
     committed: Index,
-    /// The positions of the lines that further failed elections and snapshots join.
-    elections_line: Option<usize>,
-    snapshots_line: Option<usize>,
+    server_count: u32,
+    /// The lines that further failed elections and snapshots join.
+    elections_line: Option<OpenLine>,
+    snapshots_line: Option<OpenLine>,
+}
+
+struct OpenLine {
+    position: usize,
+    /// The time of its latest event, which may lie after the present moment.
+    latest: Micros,
 }
 
 struct Leader {
@@ -37,6 +46,7 @@ impl<'a, 'w> Teller<'a, 'w> {
             lines: Vec::new(),
             leaders: Vec::new(),
             committed: Index::ZERO,
+            server_count: world.setup().nodes,
             elections_line: None,
             snapshots_line: None,
         }
@@ -47,6 +57,7 @@ impl<'a, 'w> Teller<'a, 'w> {
     }
 
     pub(super) fn observe(&mut self, event: &'a Event) {
+        self.count_servers(event);
         match (&event.kind, event.node) {
             (EventKind::Invoke { .. }, _) => self.push(event, Happening::Request { answer: None }),
             (EventKind::Return { .. }, _) => self.add_answer(event),
@@ -69,7 +80,27 @@ impl<'a, 'w> Teller<'a, 'w> {
                 }
                 self.push_turning_point(event, Happening::Single);
             }
+            (EventKind::Violation(found), _) => {
+                // This leader lacks committed entries, so it will commit other ones in their places.
+                if found.property == Property::LeaderCompleteness.name()
+                    && let Some(first_missing) = found.indexes.first()
+                {
+                    self.committed = self.committed.min(first_missing.prev());
+                }
+                self.push_turning_point(event, Happening::Single);
+            }
             _ => self.push_turning_point(event, Happening::Single),
+        }
+    }
+
+    fn count_servers(&mut self, event: &Event) {
+        let mut named =
+            if let EventKind::Fault(command) = &event.kind { command.targets() } else { Vec::new() };
+        named.extend(event.node.map(Target::Node));
+        for target in named {
+            if let Target::Node(id) = target {
+                self.server_count = self.server_count.max(id.0 + 1);
+            }
         }
     }
 
@@ -149,8 +180,7 @@ impl<'a, 'w> Teller<'a, 'w> {
     }
 
     fn add_failed_election(&mut self, node: NodeId, event: &'a Event) {
-        let Some(position) = self.elections_line else {
-            self.elections_line = Some(self.lines.len());
+        let Some(position) = continued(&mut self.elections_line, event, self.lines.len()) else {
             self.push(event, Happening::ElectionsFail { candidates: vec![node], is_repeated: false });
             return;
         };
@@ -161,8 +191,7 @@ impl<'a, 'w> Teller<'a, 'w> {
     }
 
     fn add_snapshot(&mut self, node: NodeId, index: Index, event: &'a Event) {
-        let Some(position) = self.snapshots_line else {
-            self.snapshots_line = Some(self.lines.len());
+        let Some(position) = continued(&mut self.snapshots_line, event, self.lines.len()) else {
             self.push(event, Happening::Snapshots { servers: vec![node], up_to: Some(index) });
             return;
         };
@@ -173,7 +202,8 @@ impl<'a, 'w> Teller<'a, 'w> {
     }
 
     fn add_removal(&mut self, node: NodeId, range: (Index, Index), event: &'a Event) {
-        let previous = self.lines.len().checked_sub(1).and_then(|position| self.joined(position, event));
+        let is_at_once = self.lines.last().is_some_and(|line| event.at <= line.event.at + AT_ONCE);
+        let previous = if is_at_once { self.joined(self.lines.len() - 1, event) } else { None };
         if let Some(Happening::EntriesRemoved { servers, first, last }) = previous
             && (*first, *last) == range
         {
@@ -212,7 +242,13 @@ impl<'a, 'w> Teller<'a, 'w> {
     fn joined(&mut self, position: usize, event: &Event) -> Option<&mut Happening<'a>> {
         let line = &mut self.lines[position];
         let crosses_present = line.event.seq < self.past_count && event.seq >= self.past_count;
-        (!crosses_present).then_some(&mut line.happening)
+        if crosses_present {
+            return None;
+        }
+        if event.at > line.event.at + AT_ONCE {
+            line.until = Some(event.at);
+        }
+        Some(&mut line.happening)
     }
 
     /// Adds a line after which failed elections and snapshots are news again.
@@ -225,8 +261,15 @@ impl<'a, 'w> Teller<'a, 'w> {
     fn push(&mut self, event: &'a Event, happening: Happening<'a>) {
         let running = self.leaders.iter().filter(|leader| !leader.is_paused);
         let led_term = running.map(|leader| leader.term).max();
-        self.lines.push(Line { event, happening, led_term });
+        self.lines.push(Line { event, happening, led_term, until: None, server_count: self.server_count });
     }
+}
+
+/// Returns the position of the open line that this event continues. After a pause, it opens one at `next` instead.
+fn continued(open: &mut Option<OpenLine>, event: &Event, next: usize) -> Option<usize> {
+    let position = open.as_ref().filter(|line| event.at <= line.latest + PAUSE_MAX).map(|line| line.position);
+    *open = Some(OpenLine { position: position.unwrap_or(next), latest: event.at });
+    position
 }
 
 /// Adds a server to a sorted list, unless it is there.

@@ -1,11 +1,12 @@
 //! Checks the story of random runs against the witness, and against a story of all events.
 
-use mini_raft_core::raft::RoleName;
+use mini_raft_core::raft::{Fact, RoleName};
 use mini_raft_core::sim::EventKind;
+use mini_raft_core::sim::event::SnapshotOrigin;
 use mini_raft_core::time::Micros;
 
 use super::*;
-use crate::history::story_events::{StoryEvents, is_in_story};
+use crate::history::story_events::{PAUSE_MAX, StoryEvents, is_failed_election, is_in_story};
 use crate::test_support::random_runs::witness::Witness;
 use crate::test_support::random_runs::{FRAMES, RandomRun, Verdicts, seeds};
 
@@ -23,9 +24,14 @@ fn the_story_is_true_and_complete() {
                 judge(&run, &mut verdicts);
             }
         }
+        judge_losses(&run, &mut verdicts);
     }
     let kinds = "Leads StepsDown ElectionsFail MoreLinks Request EntriesRemoved Snapshots Members Single";
-    verdicts.assert_true_and_reached(&[("Happening", kinds)]);
+    verdicts.assert_true_and_reached(&[
+        ("Happening", kinds),
+        ("Time", "None Some"),
+        ("LostToSnapshot", "None Some"),
+    ]);
 }
 
 fn judge(run: &RandomRun, verdicts: &mut Verdicts) {
@@ -35,6 +41,9 @@ fn judge(run: &RandomRun, verdicts: &mut Verdicts) {
     lines.retain(|line| line.event.seq < count);
     for line in &lines {
         verdicts.judge(run, "Happening", &line.happening, is_true(line, witness, count));
+        if let Some(is_timely) = is_timely(line, witness) {
+            verdicts.judge(run, "Time", &line.until, is_timely);
+        }
     }
 
     let leads = lines.iter().filter(|line| matches!(line.happening, Happening::Leads { .. }));
@@ -47,6 +56,52 @@ fn judge(run: &RandomRun, verdicts: &mut Verdicts) {
     let told = lines.iter().filter_map(|line| past_commits(line, count)).map(|commits| commits.last).max();
     let is_complete = told.unwrap_or_default() == witness.committed.index;
     verdicts.judge(run, "Committed", &told, is_complete);
+}
+
+/// Whether each server of a shared line does what it says within the line's times, and without a long pause between
+/// them. `None` for other lines.
+fn is_timely(line: &Line, witness: &Witness) -> Option<bool> {
+    let (servers, is_told): (_, fn(&EventKind) -> bool) = match &line.happening {
+        Happening::ElectionsFail { candidates, .. } => (candidates, is_failed_election),
+        Happening::Snapshots { servers, .. } => {
+            (servers, |kind| matches!(kind, EventKind::Snapshot { origin: SnapshotOrigin::Taken, .. }))
+        }
+        Happening::EntriesRemoved { servers, .. } => {
+            (servers, |kind| matches!(kind, EventKind::Fact(Fact::ConflictRemoved { .. })))
+        }
+        _ => return None,
+    };
+    let end = line.until.unwrap_or(line.event.at + AT_ONCE);
+    let within = witness.events[line.event.seq as usize..].iter().take_while(|seen| seen.at <= end);
+    let told: Vec<&Event> = within.filter(|seen| is_told(&seen.kind)).collect();
+    let has_all = servers.iter().all(|id| told.iter().any(|seen| seen.node == Some(*id)));
+    let has_end = line.until.is_none_or(|until| told.last().is_some_and(|last| last.at == until));
+    Some(has_all && has_end && told.windows(2).all(|pair| pair[1].at <= pair[0].at + PAUSE_MAX))
+}
+
+/// A snapshot costs a server those of its entries that the log of the snapshot does not have.
+fn judge_losses(run: &RandomRun, verdicts: &mut Verdicts) {
+    let witness = &run.witness;
+    for event in &witness.events {
+        let EventKind::Snapshot { last_included, origin: SnapshotOrigin::Installed } = event.kind else {
+            continue;
+        };
+        let first_of_moment = witness.events.partition_point(|seen| seen.at < event.at);
+        let end =
+            witness.before(first_of_moment as u64).server(event.node.expect("a server installs it")).last;
+        let differs =
+            |index: &Index| witness.entry_at(end, *index) != witness.entry_at(last_included, *index);
+        let first = (1..=end.index.0).map(Index).find(differs).filter(|_| !witness.holds(end, last_included));
+        let told = run.session.run().loss_in(event).map(|loss| (loss.first, loss.last));
+        // No event says where the terms of given disks begin.
+        let may_be_unknown = told.is_none() && !run.session.world().setup().initial.disks.is_empty();
+        verdicts.judge(
+            run,
+            "LostToSnapshot",
+            &told,
+            may_be_unknown || told == first.map(|first| (first, end.index)),
+        );
+    }
 }
 
 fn past_commits(line: &Line, count: u64) -> Option<Commits> {

@@ -62,6 +62,7 @@ pub fn health_words(health: Health) -> (&'static str, &'static str, String) {
         Health::Degraded => {
             ("degraded", "Degraded", "the leader can count on a majority, not on every voter")
         }
+        Health::SeveralLeaders => ("degraded", "Degraded", "more than one server acts as the leader"),
         Health::Untracked(node) => {
             return ("unknown", "Unknown", format!("the page has lost track of {node}"));
         }
@@ -327,6 +328,25 @@ mod tests {
             sample.command(Command::Cut { from: Target::Node(other), to: Target::Node(leader), both: false });
         }
         assert_eq!(overview(sample.analysis()).health, Health::NoLeader);
+    }
+
+    #[test]
+    fn a_cluster_with_two_leaders_is_not_healthy() {
+        let mut setup = Setup::default();
+        setup.config.check_quorum = false;
+        let mut sample = TestRun::new(setup);
+        sample.run_until(|world| world.leader().is_some());
+        sample.isolate(sample.world().leader().expect("it was waited for"));
+        sample.run_for(1_000);
+        let verdict = |sample: &TestRun| {
+            let view = overview(sample.analysis());
+            (view.leaders, health_words(view.health).1)
+        };
+        assert_eq!(verdict(&sample), (2, "Degraded"));
+        sample.command(Command::Heal { link: None });
+        assert_eq!(verdict(&sample), (2, "Degraded"));
+        sample.run_for(200);
+        assert_eq!(verdict(&sample), (1, "Healthy"));
     }
 
     #[test]

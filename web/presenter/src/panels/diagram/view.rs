@@ -23,11 +23,17 @@ const AHEAD: f64 = 0.06;
 const FLIGHTS_ON_A_SHEET: u64 = 60;
 /// Maximum number of sheets.
 const SHEETS_MAX: u64 = 4;
+/// Maximum number of the scenario's clients that get a line each. More would leave no room for the servers.
+const CLIENT_LINES_MAX: usize = 6;
+/// The line that more clients share. No client has its number.
+const SHARED_LINE: Lifeline = Lifeline::Client(u32::MAX);
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DiagramView {
     /// The lines, from left to right, with their names.
     pub lines: Vec<(Lifeline, String)>,
+    /// The clients that share the last line, with their names.
+    pub sharing: Vec<(Lifeline, String)>,
     /// The first moment in view, in microseconds of simulated time.
     pub from_us: u64,
     /// The last moment in view.
@@ -83,7 +89,7 @@ impl Arrow {
 
 impl DiagramView {
     pub fn name(&self, line: Lifeline) -> &str {
-        self.lines.iter().find(|(other, _)| *other == line).map_or("", |(_, name)| name)
+        self.lines.iter().chain(&self.sharing).find(|(other, _)| *other == line).map_or("", |(_, name)| name)
     }
 
     /// Returns whether causes of the selected event are in view. These then stand out, and the rest fades.
@@ -168,8 +174,11 @@ pub(super) fn diagram_of(world: &World, past: Past, window: DiagramWindow) -> Di
     let diagram_data = past.important.diagram_data();
     let (arrows, left_out) = arrows(world, diagram_data, from_us, to_us);
     let calls: Vec<Call> = diagram_data.calls().between(from_us, to_us).cloned().collect();
+    let mut lines = lines(world, diagram_data);
+    let sharing = share_line(&mut lines);
     DiagramView {
-        lines: lines(world, diagram_data),
+        lines,
+        sharing,
         from_us,
         to_us,
         now_us,
@@ -197,6 +206,17 @@ fn lines(world: &World, diagram_data: &DiagramData) -> Vec<(Lifeline, String)> {
         (Lifeline::Client(number as u32), name.to_owned())
     });
     nodes.chain(clients).collect()
+}
+
+/// If the scenario has many clients, replaces their lines with one, and returns them. The visitor keeps a line.
+fn share_line(lines: &mut Vec<(Lifeline, String)>) -> Vec<(Lifeline, String)> {
+    let is_scripted = |(line, name): &(Lifeline, String)| matches!(line, Lifeline::Client(_)) && name != YOU;
+    if lines.iter().filter(|line| is_scripted(line)).count() <= CLIENT_LINES_MAX {
+        return Vec::new();
+    }
+    let sharing = lines.extract_if(.., |line| is_scripted(line)).collect();
+    lines.push((SHARED_LINE, "clients".to_owned()));
+    sharing
 }
 
 /// Whether an operation is not linearizable, and was answered on a lease.
@@ -276,6 +296,18 @@ mod tests {
 
     fn view(sample: &TestRun, window: DiagramWindow) -> DiagramView {
         diagram_of(sample.world(), sample.past(), window)
+    }
+
+    #[test]
+    fn many_clients_share_a_line_and_keep_their_names() {
+        let mut session = crate::test_support::opened("#s=replicate_fast_backtrack&t=977000&view=laboratory");
+        session.update(crate::test_support::random_runs::set("city", "Oslo"));
+        let view = diagram(&session, CausesView::default());
+        let names: Vec<&str> = view.lines[5..].iter().map(|(_, name)| name.as_str()).collect();
+        assert_eq!(names, [YOU, "clients"]);
+        let layout = crate::panels::diagram::layout::DiagramLayout::new(&view, 400.0, 600.0);
+        assert_eq!(view.name(Lifeline::Client(0)), "w1");
+        assert_eq!(layout.x(Lifeline::Client(0)), layout.x(SHARED_LINE));
     }
 
     #[test]

@@ -43,6 +43,8 @@ pub struct InspectorView {
     pub more: Vec<Why>,
     /// The state of a node, in the groups of Figure 2.
     pub state: Vec<Section>,
+    /// Whether the state stands above the questions. Those about a leader change with each entry, and would move it.
+    pub is_state_first: bool,
     /// Its other fields, in groups.
     pub sections: Vec<Section>,
     /// The leader's knowledge of the other nodes.

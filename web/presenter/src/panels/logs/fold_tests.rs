@@ -459,3 +459,15 @@ fn the_folds_of_a_message_log_end_with_each_log() {
         }
     }
 }
+
+#[test]
+fn a_log_is_not_said_to_lack_an_index_that_it_has() {
+    let mut session = opened("#s=replicate_fast_backtrack&t=977000");
+    let line = (977..1_066).find_map(|at_ms| {
+        session.update(PlaybackMsg::RunTo { at_us: at_ms * 1_000 });
+        let view = picture(&session, LAPTOP_PX);
+        view.removal.filter(|line| line.words.contains("lacks") && *line.indexes.end() <= view.rows[0].last)
+    });
+    let words = line.expect("node-0 refuses an entry where it has another").words;
+    assert!(words.starts_with("node-0 lacks entry 55 of term "), "{words}");
+}

@@ -2,7 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use mini_raft_core::raft::{Index, NodeId};
+use mini_raft_core::raft::NodeId;
+use mini_raft_sim::servers::log_of;
 
 use super::fit::Fit;
 use super::notes::{Compared, LogNote, removed};
@@ -56,7 +57,7 @@ impl RemovalLine {
 pub(super) fn removal_line(analysis: Analysis, notes: &[LogNote]) -> Option<RemovalLine> {
     match analysis.latest_removal() {
         Some(removal) => Some(of_removal(analysis, &removal)),
-        None => (0..).zip(notes).find_map(|(node, note)| of_missing_entry(node, note)),
+        None => (0..).zip(notes).find_map(|(node, note)| of_missing_entry(analysis, node, note)),
     }
 }
 
@@ -86,14 +87,18 @@ fn of_removal(analysis: Analysis, removal: &Removal) -> RemovalLine {
     }
 }
 
-fn of_missing_entry(node: u32, note: &LogNote) -> Option<RemovalLine> {
-    if !matches!(note.news, Some(LogNews::Refused { .. } | LogNews::Lacks { .. })) {
-        return None;
-    }
+fn of_missing_entry(analysis: Analysis, node: u32, note: &LogNote) -> Option<RemovalLine> {
+    let id = match note.news.as_ref()? {
+        LogNews::Refused { tries, .. } => *tries.last()?,
+        LogNews::Lacks { entry, .. } => *entry,
+        _ => return None,
+    };
     let missing = note.below.last()?;
-    let index = Index(*missing.indexes.start());
+    // The log may have an entry of another term at that index.
+    let has_index = log_of(analysis.world.machine(NodeId(node))?).last().index >= id.index;
+    let entry = if has_index { text::log_end(id) } else { text::entries(id.index, id.index) };
     Some(RemovalLine {
-        words: tr!("{server} lacks {entries}", server = NodeId(node), entries = text::entries(index, index)),
+        words: tr!("{server} lacks {entries}", server = NodeId(node), entries = entry),
         entries: vec![split(missing.clone())],
         removed_at: Vec::new(),
         indexes: missing.indexes.clone(),

@@ -9,6 +9,7 @@ use mini_raft_course::faq::Entry;
 
 use crate::analysis::series::SeriesEvents;
 use crate::history::important_events::is_branch_milestone;
+use crate::history::lost_entries::LostEntries;
 use crate::history::push_bounded;
 use crate::history::story_events::StoryEvents;
 use crate::history::timeline_summary::TimelineSummary;
@@ -27,6 +28,7 @@ pub(super) struct BranchSummary {
     pub(super) results: ResultHistory,
     pub(super) series: SeriesEvents,
     pub(super) writes: WriteHistory,
+    pub(super) lost_entries: LostEntries,
 }
 
 impl BranchSummary {
@@ -44,6 +46,7 @@ impl BranchSummary {
         self.results.observe(event);
         self.series.observe(event);
         self.writes.observe(event);
+        self.lost_entries.observe(event, &self.writes);
         if is_branch_milestone(&event.kind) && self.milestones.back().is_none_or(|last| last.seq < event.seq)
         {
             push_bounded(&mut self.milestones, event.clone(), MILESTONES_MAX);
@@ -62,6 +65,7 @@ impl BranchSummary {
         self.results.cut(at);
         self.series.cut(at);
         self.writes.cut(at);
+        self.lost_entries.cut(at);
         let first = self.timeline.cut(at);
         self.story.cut(at, first)
     }

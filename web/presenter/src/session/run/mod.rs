@@ -19,6 +19,7 @@ use mini_raft_course::experiments::Results;
 use mini_raft_course::faq::{self, Entry};
 use mini_raft_course::reason::Reason;
 use mini_raft_course::sites::Site;
+use mini_raft_course::what_if::safety::log_guarantees_hold;
 
 pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
@@ -29,6 +30,7 @@ use super::replaced_runs::ReplacedRuns;
 use crate::analysis::Analysis;
 use crate::analysis::series::WholePast;
 use crate::analysis::story::{self, Line};
+use crate::history::lost_entries::Loss;
 use crate::history::past_events::Past;
 use crate::history::story_events::is_in_story;
 use crate::history::timeline_summary::TimelineSummary;
@@ -292,6 +294,12 @@ impl ActiveRun {
             return (story::story(events, self.world(), count), is_whole);
         }
         (story::story(kept.events().iter(), self.world(), count), kept.forgotten().is_none())
+    }
+
+    /// Returns the entries that a server loses in this event. Where Log Matching may not hold, they are unknown.
+    pub(crate) fn loss_in(&self, event: &Event) -> Option<Loss> {
+        let is_known = self.message_log.is_none() && log_guarantees_hold(self.world());
+        self.history.summary().lost_entries.of(event.seq).filter(|_| is_known)
     }
 
     /// The past since the run began, as far as the columns of its answer list it.

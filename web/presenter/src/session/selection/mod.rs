@@ -36,6 +36,8 @@ pub struct SelectionState {
     trail: Vec<Selection>,
     strip: Option<StripSubject>,
     inspections: u64,
+    /// The moment to which the user went by selecting an event. That selection ends when the run leaves the moment.
+    jumped_to: Option<Micros>,
     strip_actions: u64,
 }
 
@@ -105,6 +107,7 @@ impl SelectionState {
                 self.forget_vanished_message(player);
                 self.extend_trail(Selection::Event(event));
                 self.select(Selection::Event(event), player);
+                self.jumped_to = Some(player.run.now());
             }
             SelectionMsg::NextInDiagram => {
                 self.step_to(Direction::Next, player, is_end_of_arrow_or_bar);
@@ -121,7 +124,8 @@ impl SelectionState {
     /// Drops a selection that has lost its meaning, and selects the event at which a break-point has paused the run.
     pub(super) fn on_changes(&mut self, changes: &Changes, player: &mut Player) {
         let survives_new_past = matches!(self.current, Selection::Node(_) | Selection::Link { .. });
-        if changes.new_run || (changes.new_past && !survives_new_past) {
+        let has_moved_on = self.jumped_to.is_some_and(|at| at != player.run.now());
+        if changes.new_run || has_moved_on || (changes.new_past && !survives_new_past) {
             self.select(Selection::Nothing, player);
         }
         if changes.new_run || changes.new_past {
@@ -138,6 +142,7 @@ impl SelectionState {
 
     /// Selects an object, and opens its strip. Playback pauses for as long as the strip has a message.
     pub(super) fn select(&mut self, selection: Selection, player: &mut Player) {
+        self.jumped_to = None;
         // A lost message stays on the stage for a moment. Selecting it there selects the event that ended it.
         self.current = match selection {
             Selection::Message(id) if player.run.world().flight(id).is_none() => {
@@ -204,6 +209,7 @@ impl SelectionState {
         };
         player.go_to(at);
         self.select(Selection::Event(event), player);
+        self.jumped_to = Some(player.run.now());
         Some(event)
     }
 

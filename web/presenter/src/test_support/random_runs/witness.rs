@@ -127,6 +127,13 @@ impl Witness {
         past.range(past.len() - (count - self.events.len())..).for_each(|event| self.see(event));
     }
 
+    /// Returns what the witness knew before the event with this number.
+    pub(crate) fn before(&self, seq: u64) -> Witness {
+        let mut earlier = Witness::new(&self.setup);
+        self.events[..seq as usize].iter().for_each(|event| earlier.see(event));
+        earlier
+    }
+
     pub(crate) fn ids(&self) -> impl Iterator<Item = NodeId> + use<> {
         (0..self.servers.len() as u32).map(NodeId)
     }

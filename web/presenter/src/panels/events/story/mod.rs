@@ -6,12 +6,14 @@ mod words;
 
 use mini_raft_core::sim::{Event, EventKind};
 
-use self::words::{Words, words};
+use self::words::{Words, completed, words};
 use crate::analysis::story::{Happening, Line};
 use crate::graphics::term_colour::hue;
+use crate::history::lost_entries::Loss;
 use crate::msg::{Msg, PageView, PlaybackMsg, SelectionMsg};
 use crate::session::{Feature, PageSession, RunKind};
 use crate::text::Names;
+use crate::text::moments::title_in_page_language;
 
 /// Maximum number of lines before the present moment, unless somebody reads an earlier one.
 const PAST_MAX: usize = 100;
@@ -45,6 +47,8 @@ pub struct StoryLine {
     /// Whether the line, or only its note, is about a moment after the present one.
     pub is_coming: bool,
     pub is_note_coming: bool,
+    /// Whether it is in the language of the page. The rest of the story is English.
+    pub is_translated: bool,
 }
 
 /// The sign of a line on the rail.
@@ -97,7 +101,7 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
     let names = run.names();
     let wipes: Vec<&Event> =
         all.iter().map(|line| line.event).filter(|event| matches!(event.kind, EventKind::Wipe)).collect();
-    let listed = all[first..end].iter().map(|line| story_line(line, screen.run, &wipes, &names, past_count));
+    let listed = all[first..end].iter().map(|line| story_line(line, screen.run, &wipes, run.loss_in(line.event), &names, past_count));
     let mut view = StoryView {
         lines: listed.collect(),
         has_earlier: first > 0 || !is_whole,
@@ -115,11 +119,11 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
     view
 }
 
-fn story_line(line: &Line, kind: RunKind, wipes: &[&Event], names: &Names, past_count: u64) -> StoryLine {
+fn story_line(line: &Line, kind: RunKind, wipes: &[&Event], loss: Option<Loss>, names: &Names, past_count: u64) -> StoryLine {
     let event = line.event;
     let wiped: Vec<_> =
         wipes.iter().filter(|wipe| wipe.seq < event.seq).filter_map(|wipe| wipe.node).collect();
-    let Words { text, note } = words(line, kind, &wiped);
+    let Words { text, note } = completed(words(line, kind, &wiped), line, loss);
     let (subject, text) = split_subject(event, names, text);
     let (mark, note_from) = match (&line.happening, &event.kind) {
         (Happening::Leads { commits, .. }, _) => (Mark::Leader, commits.map(|commits| commits.since)),
@@ -137,6 +141,7 @@ fn story_line(line: &Line, kind: RunKind, wipes: &[&Event], names: &Names, past_
         rail: line.led_term.and_then(|term| hue(term.0)),
         is_coming: event.seq >= past_count,
         is_note_coming: note_from.unwrap_or(event.seq) >= past_count,
+        is_translated: false,
     }
 }
 
@@ -162,12 +167,13 @@ fn add_key_moments(view: &mut StoryView, session: &PageSession) {
             continue;
         }
         let is_coming = moment.at > run.now();
+        let translation = title_in_page_language(moment);
         let line = StoryLine {
             event: None,
             at_us: moment.at.0,
             mark: Mark::KeyMoment,
             subject: (String::new(), None),
-            text: moment.title.clone(),
+            text: translation.unwrap_or(&moment.title).to_owned(),
             note: String::new(),
             // Nobody knows yet who leads in a future that has not been played.
             rail: view.lines[..position]
@@ -176,6 +182,7 @@ fn add_key_moments(view: &mut StoryView, session: &PageSession) {
                 .filter(|_| moment.at <= run.timeline().end()),
             is_coming,
             is_note_coming: is_coming,
+            is_translated: translation.is_some(),
         };
         view.lines.insert(position, line);
     }

@@ -3,7 +3,9 @@
 use mini_raft_core::scenario::Scenario;
 
 use super::*;
-use crate::msg::{BranchMsg, ClusterMsg};
+use crate::i18n::{Catalogue, set_catalogue, set_english_parts};
+use crate::msg::{BranchMsg, ClusterMsg, Selection};
+use crate::test_support::opened;
 use crate::test_support::random_runs::{PAPER, THESIS, lectures, playing, scenario, set};
 
 /// Returns the lines of the past, each with its note.
@@ -93,7 +95,7 @@ fn a_request_gets_its_answer_and_a_lost_entry_its_line() {
     run_to(&mut session, 3_000);
     let told = told(&session);
     let has = |start: String| told.iter().any(|line| line.starts_with(&start));
-    assert!(has(format!("2 links of {leader} are cut.")), "{told:#?}");
+    assert!(has(format!("{leader} is cut off.")), "{told:#?}");
     assert!(has(format!("{leader} steps down. It hears of the higher term")), "{told:#?}");
     assert!(has(format!("{leader} loses entr")), "{told:#?}");
 }
@@ -107,7 +109,7 @@ fn the_two_directions_of_a_link_count_as_one() {
         {"at_ms": 10, "do": "cut", "from": "node-2", "to": "node-1", "both": false}]}"#;
     let mut session = in_laboratory(&Scenario::from_json(text).expect("the scenario is valid"));
     run_to(&mut session, 20);
-    assert_eq!(told(&session), ["2 links of node-2 are cut. These are its links to node-0 and node-1."]);
+    assert_eq!(told(&session), ["node-2 is cut off."]);
 }
 
 #[test]
@@ -117,7 +119,9 @@ fn the_elections_of_an_isolated_server_share_one_line() {
     let follower = (session.world().leader().expect("a leader").0 + 1) % 3;
     session.update(ClusterMsg::Isolate(follower));
     run_to(&mut session, 60_000);
-    assert_eq!(told(&session)[2..], [format!("node-{follower} fails to win, again and again.")]);
+    let told = told(&session);
+    let expected = format!("node-{follower} fails to win, again and again. This goes on at least until 59.");
+    assert!(told.len() == 3 && told[2].starts_with(&expected), "{told:#?}");
 }
 
 #[test]
@@ -189,7 +193,7 @@ fn a_link_that_is_cut_twice_counts_once() {
     run_to(&mut session, 20);
     session.update(ClusterMsg::CutBoth(0, 1));
     session.update(ClusterMsg::Isolate(0));
-    assert_eq!(told(&session), ["2 links of node-0 are cut. These are its links to node-1 and node-2."]);
+    assert_eq!(told(&session), ["node-0 is cut off."]);
 }
 
 #[test]
@@ -216,4 +220,133 @@ fn a_leader_that_is_alone_is_not_said_to_hear_another_server() {
     let expected =
         ["The network splits. node-0 is cut off.", "node-0 steps down. It no longer hears from a majority."];
     assert_eq!(told(&session)[1..3], expected);
+}
+
+const DEFAULT_RUN: &str = "#s=default&t=1000000&view=laboratory";
+
+#[test]
+fn a_server_is_cut_off_only_if_it_loses_all_its_links() {
+    let mut session = opened(DEFAULT_RUN);
+    let actions = [
+        vec![ClusterMsg::Isolate(3)],
+        vec![ClusterMsg::Rejoin(3)],
+        vec![ClusterMsg::CutBoth(3, 0), ClusterMsg::CutBoth(3, 1), ClusterMsg::CutBoth(3, 2)],
+    ];
+    for (ms, action) in (1_001..).zip(actions) {
+        action.into_iter().for_each(|msg| session.update(msg));
+        run_to(&mut session, ms);
+    }
+    let told = told(&session);
+    assert_eq!(told[1..3], ["node-3 is cut off.", "All links of node-3 work again."]);
+    assert!(told[3].starts_with("3 links of node-3 are cut."), "{told:#?}");
+}
+
+#[test]
+fn snapshots_share_a_line_only_if_they_are_close_in_time() {
+    let mut session = opened(DEFAULT_RUN);
+    for (ms, node) in [(1_000, 0), (1_020, 1), (1_500, 2), (3_000, 0), (4_200, 0), (5_400, 0), (9_000, 4)] {
+        run_to(&mut session, ms);
+        session.update(ClusterMsg::TakeSnapshot(node));
+    }
+    run_to(&mut session, 9_001);
+    let lines = story(&session, None).lines;
+    let times: Vec<u64> = lines[1..].iter().map(|line| line.at_us / 1_000).collect();
+    assert_eq!(times, [1_000, 3_000, 4_200, 5_400, 9_000], "{lines:#?}");
+    assert_eq!(lines[1].note, "This goes on at least until 1.500 s.");
+    assert!(whole(&lines[5]).starts_with("node-4 takes a snapshot up to entry"));
+}
+
+#[test]
+fn a_leader_without_committed_entries_commits_others_in_their_places() {
+    let mut session = opened("#s=without_commit_only_current_term&view=laboratory");
+    run_to(&mut session, 3_000);
+    let told = told(&session);
+    let line = told.iter().find(|line| line.starts_with("node-4 wins term 5"));
+    assert!(line.is_some_and(|line| line.ends_with("It commits entries 2 to 6.")), "{told:#?}");
+}
+
+#[test]
+fn the_key_moment_of_a_joint_configuration_asks_for_two_majorities() {
+    let session = opened("#s=member_replacement_in_one_step&t=2040000&view=laboratory");
+    assert!(session.world().leading().is_some_and(|leader| leader.configuration().is_joint()));
+    let told = told(&session);
+    assert_eq!(told.last().map(|title| title.matches("a majority of").count()), Some(2), "{told:#?}");
+}
+
+#[test]
+fn a_lost_write_is_told_whether_entries_or_a_snapshot_replace_it() {
+    for takes_snapshot in [false, true] {
+        let mut session = opened(DEFAULT_RUN);
+        session.update(ClusterMsg::Isolate(3));
+        let index = session.world().leading().expect("node-3 still leads").log().last().index.next();
+        let op = mini_raft_core::kv::Op::Set { key: "city".into(), value: "Rome".into() };
+        session.update(ClusterMsg::Request { op, to: Some(3), once: true });
+        run_to(&mut session, 3_000);
+        if takes_snapshot {
+            session.update(ClusterMsg::TakeSnapshot(session.world().leader().expect("a successor").0));
+        }
+        // The loss must also be known in a branch that begins before it.
+        for heals_at in [3_200, 3_100] {
+            run_to(&mut session, heals_at);
+            session.update(ClusterMsg::HealAll);
+            run_to(&mut session, 3_600);
+            let told = told(&session);
+            let losses: Vec<&String> =
+                told.iter().filter(|line| line.starts_with("node-3 loses entr")).collect();
+            let [loss] = losses[..] else { panic!("{told:#?}") };
+            assert!(loss.contains(&format!(" {index}")) && loss.ends_with("held your write."), "{loss}");
+            assert_eq!(loss.contains("snapshot"), takes_snapshot, "{loss}");
+        }
+    }
+}
+
+#[test]
+fn the_skipped_steps_of_a_scenario_are_left_out() {
+    let text = r#"{"version": 1, "nodes": 3, "until_ms": 100, "steps": [
+        {"at_ms": 20, "do": "pause", "node": "node-0"}, {"at_ms": 10, "do": "crash", "node": "node-0"}]}"#;
+    let mut session = in_laboratory(&Scenario::from_json(text).expect("the scenario is valid"));
+    run_to(&mut session, 30);
+    assert!(session.past().events.iter().any(|event| matches!(event.kind, EventKind::Skipped { .. })));
+    assert_eq!(told(&session), ["node-0 crashes."]);
+}
+
+#[test]
+fn a_refused_action_is_told_once() {
+    let mut session = opened(DEFAULT_RUN);
+    session.update(ClusterMsg::TransferTo(0));
+    session.update(ClusterMsg::Isolate(0));
+    run_to(&mut session, 2_000);
+    assert!(session.past().events.iter().any(|event| matches!(event.kind, EventKind::Skipped { .. })));
+    let told = told(&session);
+    assert_eq!(told.iter().filter(|line| line.contains(" not ")).count(), 1, "{told:#?}");
+}
+
+#[test]
+fn the_marks_of_a_clicked_line_go_when_the_run_moves_on() {
+    let mut session = after_crash_and_split();
+    let won = story(&session, None).lines[2].clone();
+    let selected = Selection::Event(won.event.expect("it is no key moment"));
+    for (is_inspected, expected) in [(false, Selection::Nothing), (true, selected)] {
+        session.update(won.go_there());
+        if is_inspected {
+            session.update(SelectionMsg::Select(selected));
+        }
+        session.update(PlaybackMsg::Play);
+        assert_eq!(session.selection.current(), selected);
+        session.advance(50.0, || false);
+        assert_eq!(session.selection.current(), expected);
+    }
+}
+
+#[test]
+fn a_key_moment_has_its_translation_although_the_story_is_english() {
+    let session = opened("#s=commit_figure8_old_term_not_counted&view=laboratory");
+    let key = format!("key moment\u{4}{}", session.run().scenario.key_moments[0].title);
+    let catalogue = serde_json::json!({"plurals": [], "messages": {key: ["Erstens"]}});
+    set_catalogue(Catalogue::read(&catalogue.to_string()));
+    set_english_parts(|| true);
+    let lines = story(&session, None).lines;
+    let translated: Vec<String> = lines.iter().filter(|line| line.is_translated).map(whole).collect();
+    assert_eq!(translated, ["Erstens"]);
+    assert!(!crate::i18n::is_translated());
 }

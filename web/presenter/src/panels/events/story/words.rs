@@ -6,6 +6,7 @@ use mini_raft_core::sim::event::ClientError;
 use mini_raft_core::sim::{Command, Event, EventKind, Target};
 
 use crate::analysis::story::{Happening, Line};
+use crate::history::lost_entries::Loss;
 use crate::session::RunKind;
 use crate::stored_english::finding;
 use crate::text::{self, capital, entries, names, plural};
@@ -45,7 +46,7 @@ pub(super) fn words(line: &Line, kind: RunKind, wiped: &[NodeId]) -> Words {
         }
         Happening::StepsDown(None) => plain(format!("{node} no longer leads.")),
         Happening::ElectionsFail { candidates, is_repeated } => failed_elections(candidates, *is_repeated),
-        Happening::MoreLinks(others) => links(event, others),
+        Happening::MoreLinks(others) => links(event, others, line.server_count),
         Happening::Request { answer } => {
             noted(text::event(event), answer.map(answer_note).unwrap_or_default())
         }
@@ -82,6 +83,22 @@ fn reason_to_step_down(why: &RoleReason, wiped: &[NodeId]) -> String {
     }
 }
 
+/// Adds what the first event of a line does not say: how long the line goes on, and which entries are lost in it.
+pub(super) fn completed(mut words: Words, line: &Line, loss: Option<Loss>) -> Words {
+    if let Some(until) = line.until {
+        words.note = format!("This goes on at least until {}.", text::moment(until));
+    }
+    let Some(loss) = loss else { return words };
+    if matches!(line.event.kind, EventKind::Snapshot { .. }) {
+        let text = format!("{} loses {}.", text::or_none(line.event.node), entries(loss.first, loss.last));
+        words = noted(text, "The leader's snapshot replaces its log.");
+    }
+    if let Some(index) = loss.yours {
+        words.note += &format!(" The lost entry {index} held your write.");
+    }
+    words
+}
+
 fn failed_elections(candidates: &[NodeId], is_repeated: bool) -> Words {
     let servers = names(candidates);
     match (candidates.len(), is_repeated) {
@@ -93,7 +110,7 @@ fn failed_elections(candidates: &[NodeId], is_repeated: bool) -> Words {
 }
 
 /// Words the cuts or the repairs of one moment.
-fn links(first: &Event, others: &[&Event]) -> Words {
+fn links(first: &Event, others: &[&Event], server_count: u32) -> Words {
     let all = paired(std::iter::once(&first).chain(others).filter_map(|event| link(event)));
     let is_cut = matches!(first.kind, EventKind::Fault(Command::Cut { .. }));
     let LinkTargets { from, to, both } = all[0];
@@ -108,6 +125,9 @@ fn links(first: &Event, others: &[&Event]) -> Words {
         let arrows: Vec<String> = all.iter().map(arrow).collect();
         return noted(format!("{} links {change}.", all.len()), text::enumerated(&arrows));
     };
+    if all.len() as u32 + 1 == server_count {
+        return plain(if is_cut { text::cut_off(hub) } else { format!("All links of {hub} work again.") });
+    }
     let ends: Vec<Target> =
         all.iter().map(|link| if link.from == hub { link.to } else { link.from }).collect();
     noted(

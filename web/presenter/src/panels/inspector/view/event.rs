@@ -6,6 +6,7 @@ use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 use super::message_fields::message_fields;
 use super::{ChainView, FieldView, InspectorView, Past, RelatedView, Relation, Section, Why};
 use crate::history::causes::{RootCause, cause_of, chain};
+use crate::history::silence::isolated_by;
 use crate::panels::inspector::strings;
 use crate::text;
 
@@ -119,7 +120,7 @@ fn chain_view(past: Past, event: &Event) -> ChainView {
     let steps = causes.iter().map(|cause| RelatedView {
         event: cause.seq,
         how: Relation::Cause,
-        text: text::brief_event(cause),
+        text: isolated_by(past, cause).map_or_else(|| text::brief_event(cause), text::cut_off),
     });
     ChainView {
         steps: steps.collect(),

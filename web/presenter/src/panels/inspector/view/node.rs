@@ -12,7 +12,7 @@ use super::{
 use crate::analysis::Analysis;
 use crate::analysis::role::{Following, LostLeadership, Origin, following};
 use crate::history::related_events::{first_open, reason};
-use crate::history::silence::faults_behind;
+use crate::history::silence::{faults_behind, isolated_by};
 use crate::msg::FieldName;
 use crate::{t, text, tr};
 
@@ -50,6 +50,7 @@ pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<Inspect
             let fields = persistent_fields(id, node.current_term(), node.voted_for(), node.log());
             view.state = vec![Section::new("On disk", "", fields), volatile_section(analysis, node)];
             view.peers = peers(node);
+            view.is_state_first = node.role() == RoleName::Leader;
             view.sections.push(members_section(world, node));
             view.more.extend(why_leader(analysis, past, machine));
             view.more.extend(analysis.last_campaign(node).and_then(|last| campaign::why_not_won(&last)));
@@ -222,12 +223,13 @@ fn why_leadership_ended(past: Past, LostLeadership { leader, term, event }: Lost
     explained_by(format!("Why did {leader} stop leading term {term}?"), past, event)
 }
 
-/// Answers a question with an event and its rule. If a leader steps down in it, the fault behind that comes first.
+/// Answers a question with an event and its rule. If a leader steps down in it, the faults behind that come first.
 fn explained_by(question: String, past: Past, event: &Event) -> Why {
-    let fault = faults_behind(past, event).first().copied();
+    let mut moments = fault_lines(past, event);
+    moments.push(moment(event));
     Why {
         question,
-        moments: fault.into_iter().chain([event]).map(moment).collect(),
+        moments,
         rule: event::rule(past, event),
         event: Some(event.seq),
         ..Why::default()
@@ -254,6 +256,17 @@ fn why_follower(
         _ => FOLLOWS,
     };
     Some(Why { event: origin.map(|event| event.seq), ..Why::new(question, answer, rule) })
+}
+
+/// Tells the faults that together cost a leader its majority in this event, each after its time, the earliest first.
+fn fault_lines(past: Past, event: &Event) -> Vec<(String, String)> {
+    let mut lines = Vec::new();
+    for fault in faults_behind(past, event).into_iter().rev() {
+        let words = isolated_by(past, fault).map_or_else(|| text::event(fault), text::cut_off);
+        lines.push((text::moment(fault.at), words));
+    }
+    lines.dedup();
+    lines
 }
 
 /// Explains the state of a node by the event that led to it.

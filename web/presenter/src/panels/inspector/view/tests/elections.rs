@@ -244,3 +244,27 @@ fn an_open_question_withholds_a_reason_only_if_something_is_selected() {
     session.update(SelectionMsg::Select(Selection::Node(1)));
     assert_eq!(answer(&inspector_view(&session, in_learn)), text::lesson::ANSWER_FIRST.get());
 }
+
+/// One cut deposes nobody, and a fault after the separation changes nothing.
+#[test]
+fn the_cause_of_a_lost_majority_is_what_separates_the_leader_from_it() {
+    for (is_isolated, crashes_after_ms) in [(true, 20), (false, 1), (false, 20), (false, 100)] {
+        let (mut sample, leader) = TestRun::with_leader();
+        let [own, a, b, c, d] = [0, 1, 2, 3, 4].map(|step| Target::Node(NodeId((leader.0 + step) % 5)));
+        if is_isolated {
+            sample.isolate(leader);
+        } else {
+            sample.command(Command::Partition { groups: vec![vec![own, a], vec![b, c, d]] });
+        }
+        sample.run_for(crashes_after_ms);
+        sample.command(Command::Crash { node: a });
+        sample.run_for(1_000);
+        let why = answer_to(&sample, leader, "stop leading");
+        let chain = inspect(&sample, Selection::Event(why.event.expect("it is remembered"))).chain;
+        let cause = if is_isolated { format!("{leader} is cut off") } else { "is split".to_owned() };
+        for told in [format!("{why:?}"), format!("{chain:?}")] {
+            assert_eq!(told.matches(&cause).count(), 1, "{told}");
+            assert!(!told.contains("crashes") && !told.contains("link between"), "{told}");
+        }
+    }
+}
