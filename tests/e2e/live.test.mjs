@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -149,6 +150,76 @@ liveTest("When the node that serves the page crashes, the page can move to anoth
   await becomes(page, by, { role: "down" });
   await start();
   await becomes(page, by, { role: "follower" });
+});
+
+/** Passes connections on to a node. `silence` makes the open streams of events drop all data, without closing them. */
+async function relayTo(url) {
+  const pairs = [];
+  const server = createServer((near) => {
+    const pair = { near, far: connect(new URL(url).port, "127.0.0.1") };
+    pairs.push(pair);
+    near.pipe(pair.far).pipe(near);
+    near.on("data", (request) => (pair.isStream = request.includes("/v1/cluster/events")));
+    for (const socket of [near, pair.far]) socket.on("error", () => {});
+  });
+  await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
+  return {
+    url: `http://127.0.0.1:${server.address().port}`,
+    silence() {
+      for (const { near, far } of pairs.filter(({ isStream }) => isStream)) far.unpipe(near).destroy();
+    },
+    close() {
+      for (const { near, far } of pairs) for (const socket of [near, far]) socket.destroy();
+      server.close();
+    },
+  };
+}
+
+liveTest("The page connects again when its connection goes silent", async ({ page, by }) => {
+  const relay = await relayTo(urls[by]);
+  try {
+    await page.goto(relay.url);
+    const { name } = await leader(page);
+    relay.silence();
+    await fetch(`${urls[name]}/v1/kv/silent`, { method: "PUT", body: "no more" });
+    await holds(page, "silent", "no more", NODES);
+  } finally {
+    relay.close();
+  }
+});
+
+liveTest("The page says that its node hangs, and recovers with it", async ({ page, by }) => {
+  await leader(page);
+  const { nodes } = JSON.parse(await readFile(join(dir, "cluster/cluster.json"), "utf8"));
+  const { pid } = nodes[NODES.indexOf(by)].process;
+  process.kill(pid, "SIGSTOP");
+  try {
+    await page.getByText("does not answer, so this picture is out of date").waitFor();
+  } finally {
+    process.kill(pid, "SIGCONT");
+  }
+  await page.locator('.source[data-lost="false"]').waitFor();
+  await page.getByRole("tab", { name: "Events" }).click();
+  await page.locator(".story li", { hasText: "The page sees nothing for" }).first().waitFor();
+});
+
+pageTest("The seventh viewer learns that there are too many, and gets in when one leaves", { ...options, allow: [...options.allow, /\b429\b/] }, async ({ page }) => {
+  await start();
+  const url = urls[NODES[0]];
+  const leave = new AbortController();
+  try {
+    // The node may take a moment to notice that the pages of earlier tests are closed.
+    for (let viewers = 0; viewers < 6; ) {
+      const { ok, body } = await fetch(`${url}/v1/cluster/events`, { signal: leave.signal });
+      body.pipeTo(new WritableStream()).catch(() => {});
+      if (ok) viewers++;
+    }
+    await page.goto(url);
+    await page.getByText(/^Too many viewers/).waitFor();
+  } finally {
+    leave.abort();
+  }
+  await leader(page);
 });
 
 liveTest("A link that is cut in the page is cut between the real processes", async ({ page }) => {

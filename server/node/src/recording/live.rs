@@ -4,7 +4,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use serde_json::json;
 use tokio::sync::mpsc;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout_at};
 
 use super::gather::{Following, News};
 use super::merge::Merger;
@@ -18,6 +18,8 @@ const FLUSH_INTERVAL: Duration = Duration::from_millis(40);
 const HOLD: Duration = Duration::from_millis(80);
 /// How long before the start an event can have happened: a reader that reconnects also gets the events that it missed.
 const LOOKBACK: Duration = Duration::from_secs(60);
+/// Maximum wait for the first news of each node after a break. A quiet node may have none.
+const RESUME_WAIT: Duration = Duration::from_secs(1);
 /// Maximum number of parts that wait for the reader.
 const WAITING_MAX: usize = 8;
 /// Time after which a reader that takes no parts is disconnected. While it blocks, the feeds of the nodes are not read,
@@ -98,17 +100,15 @@ impl LiveMerger {
     /// [`HOLD`], so that earlier events of other nodes can still come before them.
     async fn run(mut self, sender: mpsc::Sender<LineBatch>) {
         let mut lines = std::mem::take(&mut self.start_line);
+        self.wait_for_known_nodes().await;
         loop {
             sleep(FLUSH_INTERVAL).await;
+            if self.merger.wake(self.zero.elapsed().as_micros() as u64) {
+                // The lines of that time are still unread, and must come before the next `now`.
+                sleep(HOLD).await;
+            }
             while let Some((node, news)) = self.following.ready() {
-                match news {
-                    News::Line(heard) => {
-                        self.probes.postpone(node);
-                        self.merger.push_line(node, heard);
-                    }
-                    News::Trouble { is_gone: true, .. } => self.merger.mark_gone(node),
-                    News::Trouble { .. } => {}
-                }
+                self.take(node, news);
             }
             for node in self.probes.take_answers() {
                 self.merger.mark_answered(node, self.zero.elapsed().as_micros() as u64);
@@ -120,6 +120,31 @@ impl LiveMerger {
             if sender.send_timeout(part, READER_TIMEOUT).await.is_err() {
                 return;
             }
+        }
+    }
+
+    /// Waits for news of the nodes that the reader knows from before a break. The crash of one of them in that break must
+    /// come before the election that it has caused.
+    async fn wait_for_known_nodes(&mut self) {
+        let deadline = Instant::now() + RESUME_WAIT;
+        let mut awaited: Vec<bool> = self.last.iter().map(Option::is_some).collect();
+        while awaited.contains(&true)
+            && Instant::now() < deadline
+            && let Ok(Some((node, news))) = timeout_at(deadline, self.following.next()).await
+        {
+            awaited[node] = false;
+            self.take(node, news);
+        }
+    }
+
+    fn take(&mut self, node: usize, news: News) {
+        match news {
+            News::Line(heard) => {
+                self.probes.postpone(node);
+                self.merger.push_line(node, heard);
+            }
+            News::Trouble { is_gone: true, .. } => self.merger.mark_gone(node),
+            News::Trouble { .. } => {}
         }
     }
 

@@ -34,8 +34,8 @@ pub(super) enum MergedKind {
     Line { heard: TimedLine, message: Option<(u64, bool)> },
     /// The process ended: another one has replaced it, or nothing listens at its address any more.
     Crash { term: u64 },
-    /// The node does not answer any more, but its process is there.
-    Pause { term: u64 },
+    /// The node does not answer any more, but its process is there. Its last sign of life was `silent_us` earlier.
+    Pause { term: u64, silent_us: u64 },
     /// The node answers again.
     Resume { term: u64 },
 }
@@ -52,6 +52,8 @@ pub(super) struct Merger {
     now_us: u64,
     /// When the recording began, or continued after a break.
     began_us: u64,
+    /// When the recorder last said that it runs.
+    awake_us: u64,
 }
 
 /// The lines of a node that are not merged yet.
@@ -90,18 +92,29 @@ enum QueuedLine {
 impl Merger {
     pub(super) fn new(nodes: usize) -> Merger {
         let queues = (0..nodes).map(|_| LineQueue::default()).collect();
-        Merger { queues, sendings: BTreeMap::new(), last_number: 0, now_us: 0, began_us: 0 }
+        Merger { queues, sendings: BTreeMap::new(), last_number: 0, now_us: 0, began_us: 0, awake_us: 0 }
     }
 
     /// Continues a recording after a break that ends now. `last_ids` are the last lines of the nodes before the break.
     pub(super) fn resume(&mut self, now_us: u64, last_ids: &[Option<String>]) {
         self.began_us = now_us;
+        self.awake_us = now_us;
         for (queue, id) in self.queues.iter_mut().zip(last_ids) {
             if let Some((boot, _)) = id.as_deref().and_then(|id| id.split_once('.')) {
                 queue.boot = boot.to_owned();
                 queue.clock_offsets = vec![i128::MAX];
             }
         }
+    }
+
+    /// Notes that the recorder runs now, and returns whether it has stood still since the last call. It has then read no
+    /// lines and sent no probes, so the silence of that time says nothing about the nodes.
+    pub(super) fn wake(&mut self, now_us: u64) -> bool {
+        let has_stood_still = now_us > std::mem::replace(&mut self.awake_us, now_us) + SILENCE_US / 2;
+        if has_stood_still {
+            self.began_us = now_us;
+        }
+        has_stood_still
     }
 
     pub(super) fn push_line(&mut self, node: usize, heard: TimedLine) {
@@ -163,13 +176,11 @@ impl Merger {
         let node = self.queues.iter().position(|queue| {
             queue.is_running() && queue.waiting.is_empty() && !queue.is_paused && pause_at(queue) <= until_us
         })?;
-        self.now_us = self.now_us.max(pause_at(&self.queues[node]));
-        self.queues[node].is_paused = true;
-        Some(MergedEvent {
-            t_us: self.now_us,
-            node,
-            what: MergedKind::Pause { term: self.queues[node].term },
-        })
+        let queue = &mut self.queues[node];
+        self.now_us = self.now_us.max(pause_at(queue));
+        let silent_us = self.now_us - pause_at(queue) + SILENCE_US;
+        queue.is_paused = true;
+        Some(MergedEvent { t_us: self.now_us, node, what: MergedKind::Pause { term: queue.term, silent_us } })
     }
 
     /// Whether a node's next line is the arrival of a message whose sending is recorded, but not merged yet.
@@ -388,6 +399,25 @@ mod tests {
         assert_eq!(merged(&mut merger, 12_000_000), [(11_000_000, "0 resume".to_owned())]);
         merger.mark_gone(0);
         assert_eq!(merged(&mut merger, 12_100_000), [(11_500_000, "0 crash".to_owned())]);
+    }
+
+    #[test]
+    fn a_pause_that_is_noticed_late_says_when_the_silence_began() {
+        let mut merger = merger(&[&[(100, 100, COMMIT)], &[(1_900_000, 1_900_000, COMMIT)]]);
+        let pause = std::iter::from_fn(|| merger.next(2_000_000)).last().expect("there are events");
+        assert_eq!(
+            super::super::trace::text_of("node-0", pause),
+            r#"{"t_us":1900000,"ev":"pause","node":"node-0","term":1,"silent_us":1899900}"#
+        );
+    }
+
+    #[test]
+    fn a_recorder_that_has_stood_still_blames_no_node_for_the_silence() {
+        let mut merger = merger(&[&[(100, 100, COMMIT)]]);
+        assert!(!merger.wake(40_000));
+        assert!(merger.wake(4_000_000));
+        assert_eq!(names(&merged(&mut merger, 4_000_000)), ["0 commit"]);
+        assert_eq!(merged(&mut merger, 6_000_000), [(4_000_000 + SILENCE_US, "0 pause".to_owned())]);
     }
 
     #[test]

@@ -124,7 +124,11 @@ pub(super) fn text_of(node: &str, event: MergedEvent) -> String {
     let process_event = |ev, term| format!(r#"{{"t_us":{t_us},"ev":"{ev}","node":"{node}","term":{term}}}"#);
     let (heard, message) = match what {
         MergedKind::Crash { term } => return process_event("crash", term),
-        MergedKind::Pause { term } => return process_event("pause", term),
+        MergedKind::Pause { term, silent_us } => {
+            return format!(
+                r#"{{"t_us":{t_us},"ev":"pause","node":"{node}","term":{term},"silent_us":{silent_us}}}"#
+            );
+        }
         MergedKind::Resume { term } => return process_event("resume", term),
         MergedKind::Line { heard, message } => (heard, message),
     };

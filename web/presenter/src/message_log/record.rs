@@ -1,7 +1,7 @@
 //! Turns the lines of a message log into the events of a recording.
 //!
-//! The events have Raft's own messages between servers, crashes, pauses, the role and term of each server, and the
-//! findings. Other lines have a moment, but no event.
+//! The events have Raft's own messages between servers, crashes, pauses, the role and term of each server, failed
+//! elections, and the findings. Other lines have a moment, but no event.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,9 +9,9 @@ use std::sync::Arc;
 use mini_raft_audit::{self as audit, History, Position, Report, Role};
 use mini_raft_core::kv::KvMachine;
 use mini_raft_core::raft::{
-    AppendEntries, AppendEntriesReply, AppendOutcome, Body, Configuration, Entry, EntryId, HardState, Index,
-    InstallSnapshot, InstallSnapshotReply, Message, NodeId, Payload, RequestVote, RoleName, Sight, Term,
-    VoteReply,
+    AppendEntries, AppendEntriesReply, AppendOutcome, Body, Configuration, Entry, EntryId, Fact, HardState,
+    Index, InstallSnapshot, InstallSnapshotReply, Message, NodeId, Payload, RequestVote, RoleName,
+    RoleReason, Sight, Term, VoteReply,
 };
 use mini_raft_core::sim::event::Violation;
 use mini_raft_core::sim::{DropReason, Event, EventKind, NetworkPayload, Record};
@@ -148,10 +148,29 @@ impl Builder {
         if !is_running || self.states[node] == now {
             return;
         }
-        self.states[node] = now;
-        if !matches!(kind, audit::EventKind::Restart(_)) {
-            self.add_state(node);
+        let (role_before, term_before) = std::mem::replace(&mut self.states[node], now);
+        if matches!(kind, audit::EventKind::Restart(_)) {
+            return;
         }
+        if role_before == RoleName::Candidate && now.1 > term_before {
+            self.add_failed_election(log, node, kind);
+        }
+        self.add_state(node);
+    }
+
+    /// Adds that a candidate has entered a higher term with this line, without having led its own.
+    fn add_failed_election(&mut self, log: &MessageLog, node: usize, kind: audit::EventKind) {
+        let (to, term) = self.states[node];
+        let why = match kind {
+            audit::EventKind::Send(_) if to == RoleName::Candidate => RoleReason::ElectionTimeout,
+            audit::EventKind::Deliver(message) => {
+                let from = NodeId(log.history.messages[message].src as u32);
+                RoleReason::HigherTerm { from, term, handed_to: None }
+            }
+            // The log lacks the lines that would explain the new term.
+            _ => return,
+        };
+        self.add(Some(node), EventKind::Fact(Fact::RoleChanged { from: RoleName::Candidate, to, term, why }));
     }
 
     /// Adds a `Sight`, the event with a node's whole state. It has only the role and the term; the rest is empty.

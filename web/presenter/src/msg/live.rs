@@ -10,10 +10,20 @@ pub enum LiveMsg {
         /// Whether the page can crash, pause and isolate the nodes.
         chaos: bool,
     },
-    /// Passes on lines of the watched cluster's event stream. An empty text means that the connection is lost.
+    /// Passes on lines of the watched cluster's event stream.
     Lines(String),
+    /// Says that the stream has broken off, or cannot be opened. The page keeps trying.
+    Lost(Outage),
     /// Passes on the result of a request to the watched cluster.
     Reply(ClusterReply),
+}
+
+/// Why the page gets no events from the node that serves it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outage {
+    NoAnswer,
+    /// The node streams the cluster's events to as many others as it can.
+    TooManyViewers,
 }
 
 /// The result of a request to a node.

@@ -27,7 +27,7 @@ pub use self::cluster::{ClusterMsg, MemberChange, NetworkUpdate, YOU, is_you};
 pub use self::counterexample::CounterexampleMsg;
 pub use self::course::CourseMsg;
 pub use self::library::LibraryMsg;
-pub use self::live::{ClusterReply, LiveMsg};
+pub use self::live::{ClusterReply, LiveMsg, Outage};
 pub use self::message_log::MessageLogMsg;
 pub use self::odds::OddsMsg;
 pub use self::page_view::{Embedding, PageView, Projector, Regions};

@@ -59,6 +59,7 @@ use self::faq_story::Story;
 pub use self::faq_story::StoryPosition;
 pub use self::library::Library;
 pub use self::live::LiveCluster;
+pub(crate) use self::live::Observation;
 pub use self::message_log::{EXAMPLE as EXAMPLE_LOG, LogLoader};
 use self::odds::OddsState;
 pub use self::outbox::{ClusterRequest, Download, Outbox, WorkerTask};
@@ -166,7 +167,10 @@ impl PageSession {
         let view = self.view();
         self.player.revision += 1;
         // A watched cluster sends messages all the time. They must not prolong the time for which a refusal is shown.
-        if !matches!(msg, Msg::Live(LiveMsg::Lines(_) | LiveMsg::Reply(_)) | Msg::StageSize { .. }) {
+        if !matches!(
+            msg,
+            Msg::Live(LiveMsg::Lines(_) | LiveMsg::Lost(_) | LiveMsg::Reply(_)) | Msg::StageSize { .. }
+        ) {
             self.player.notices.prolong_refusal();
         }
         if matches!(msg, Msg::Playback(Play | TogglePlay | StepForward | StepBack | SkipAhead)) {

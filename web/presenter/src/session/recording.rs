@@ -11,22 +11,21 @@ use mini_raft_core::timeline::Timeline;
 
 use super::player::{Destination, Handover, NoticeView, Player, Tone};
 use super::run::ActiveRun;
-use crate::msg::Place;
 use crate::text;
 
 /// Maximum number of events read from a recording. More would fill the memory of a phone.
 const EVENTS_MAX: u64 = 400_000;
-/// Maximum number of events for which a recording is played once when it opens, to fill the timeline. This takes a
-/// moment.
-const PREPLAY_EVENTS_MAX: u64 = 100_000;
-/// Length of a step while the recording is played for the timeline. Steps keep its events from filling the memory.
-const STRIDE: Micros = Micros::from_millis(1_000);
+/// Length of a step while the recording is played for the timeline. The frame's time budget is checked after each.
+const STRIDE: Micros = Micros::from_millis(20);
+/// The share of the progress that reading the lines takes, in percent. Playing them takes the rest.
+const READING_PERCENT: f64 = 70.0;
 /// Number of lines read between two checks of the frame's time budget.
 const LINES_AT_ONCE: usize = 64;
 /// Maximum time to skip at the start of a recording until every node has reported its state.
 const FIRST_REPORTS: Micros = Micros::from_millis(100);
 
-/// Reads a recording over several frames, while the old run stays on the screen.
+/// Opens a recording over several frames, while the old run stays on the screen. It reads the lines, and then plays them
+/// once, because the timeline and the story reach only as far as a run has been played.
 #[derive(Default)]
 pub struct RecordingLoader {
     pending: Option<PendingRecording>,
@@ -40,6 +39,8 @@ pub(super) struct PendingRecording {
     at: usize,
     line: u64,
     reader: Reader,
+    /// The run, once all lines are read.
+    run: Option<Box<ActiveRun>>,
 }
 
 impl RecordingLoader {
@@ -59,7 +60,8 @@ impl RecordingLoader {
         if is_recorded {
             let name = name.to_owned();
             let text = text.to_owned();
-            self.pending = Some(PendingRecording { name, text, at: 0, line: 0, reader: Reader::new() });
+            self.pending =
+                Some(PendingRecording { name, text, at: 0, line: 0, reader: Reader::new(), run: None });
         }
         is_recorded
     }
@@ -68,28 +70,56 @@ impl RecordingLoader {
     pub(super) fn read(&mut self, player: &mut Player, mut out_of_time: impl FnMut() -> bool) {
         let Some(mut recording) = self.pending.take() else { return };
         player.revision += 1;
-        while !recording.is_done() {
-            for _ in 0..LINES_AT_ONCE {
-                if let Err(problem) = recording.next_line() {
-                    player.notices.show_file_error(&recording.name, vec![problem]);
-                    return;
-                }
+        loop {
+            if let Some(run) = recording.run.take_if(|run| run.now() >= run.scenario.until) {
+                show_recording(*run, &recording, player);
+                return;
+            }
+            if let Err(problem) = recording.advance() {
+                player.notices.show_file_error(&recording.name, vec![problem]);
+                return;
             }
             if out_of_time() {
-                let part = recording.at as f64 / recording.text.len() as f64;
-                let title = text::share::reading(&recording.name, (part * 100.0) as u64);
+                let title = text::share::reading(&recording.name, recording.percent() as u64);
                 player.notices.show(NoticeView::short(Tone::Plain, title));
                 self.pending = Some(recording);
                 return;
             }
         }
-        show_recording(recording, player);
     }
 }
 
 impl PendingRecording {
+    /// Reads the next lines, or plays the next events.
+    fn advance(&mut self) -> Result<(), String> {
+        if let Some(run) = &mut self.run {
+            let until = run.scenario.until;
+            run.jump(run.present().next_at().map_or(until, |next| until.min(next + STRIDE)));
+            run.record_silently();
+            return Ok(());
+        }
+        if !self.is_read() {
+            return (0..LINES_AT_ONCE).try_for_each(|_| self.next_line());
+        }
+        let record = self.reader.record();
+        if record.next() == 0 {
+            return Err(text::record::EMPTY.to_owned());
+        }
+        let about = text::record::about(self.reader.sources().len() as u64, record.until());
+        let mut run = run_of(self.name.clone(), about, record.until(), Arc::new(record.clone()));
+        run.record_silently();
+        self.run = Some(Box::new(run));
+        Ok(())
+    }
+
+    fn percent(&self) -> f64 {
+        let Some(run) = &self.run else { return READING_PERCENT * self.at as f64 / self.text.len() as f64 };
+        let played = run.world().recorded() as f64 / self.reader.record().next() as f64;
+        READING_PERCENT + (100.0 - READING_PERCENT) * played
+    }
+
     /// Whether the whole recording is read, or the maximum number of events.
-    fn is_done(&self) -> bool {
+    fn is_read(&self) -> bool {
         self.at >= self.text.len() || self.reader.record().next() > EVENTS_MAX
     }
 
@@ -107,15 +137,9 @@ impl PendingRecording {
     }
 }
 
-/// Plays a record from the moment at which every node has reported its state, or from [`FIRST_REPORTS`] if that is
-/// earlier.
-pub(super) fn play_recording(
-    name: String,
-    about: String,
-    until: Micros,
-    record: Arc<Record>,
-    player: &mut Player,
-) {
+/// Returns the run of a record, at the moment at which every node has reported its state, or at [`FIRST_REPORTS`] if
+/// that is earlier.
+pub(super) fn run_of(name: String, about: String, until: Micros, record: Arc<Record>) -> ActiveRun {
     let setup = Setup { nodes: record.nodes(), ..Setup::default() };
     let scenario = Scenario {
         name,
@@ -126,7 +150,6 @@ pub(super) fn play_recording(
         expect: Vec::new(),
         key_moments: Vec::new(),
     };
-    let is_short = record.next() <= PREPLAY_EVENTS_MAX;
     let mut timeline = Timeline::of_record(record);
     let mut events = Vec::new();
     while timeline.present().now() < FIRST_REPORTS
@@ -136,24 +159,15 @@ pub(super) fn play_recording(
             break;
         }
     }
-    let mut run = ActiveRun::new(scenario, timeline, events);
+    ActiveRun::new(scenario, timeline, events)
+}
+
+/// Puts the run of a record on the screen, and plays it.
+pub(super) fn play_recording(mut run: ActiveRun, destination: Destination, player: &mut Player) {
     // A recording has no seed, so the field for it stays as it is.
     run.seed = player.run.seed;
-    // Only the record of a live cluster has no end.
-    let destination =
-        if until == Micros::MAX { Destination::Place(Place::Cluster) } else { Destination::NewPlace };
     // Real events are played in real time.
     player.begin(run, Handover { destination, speed: Some(1.0), ..Handover::default() });
-    if is_short && until < Micros::MAX {
-        // Playing the record once fills the whole timeline.
-        let here = player.run.now();
-        while player.run.now() < until {
-            player.go_to(until.min(player.run.now() + STRIDE));
-        }
-        player.go_to(here);
-        player.postpone_result();
-        player.set_playing(true);
-    }
 }
 
 /// Plays the scenario of a simulated trace again, and says whether the file agrees with that run.
@@ -182,25 +196,18 @@ fn open_simulated(name: &str, read: Result<Simulated, Mistakes>, player: &mut Pl
 }
 
 /// Plays a recording that has been read, and says so if a part of it is missing.
-fn show_recording(recording: PendingRecording, player: &mut Player) {
+fn show_recording(mut run: ActiveRun, recording: &PendingRecording, player: &mut Player) {
     let PendingRecording { name, reader, at, text, .. } = recording;
     let record = reader.record();
-    if record.next() == 0 {
-        player.notices.show_file_error(&name, vec![text::record::EMPTY.to_owned()]);
-        return;
-    }
-    let about = text::record::about(reader.sources().len() as u64, record.until());
-    play_recording(name.clone(), about, record.until(), Arc::new(record.clone()), player);
+    run.jump(run.earliest);
+    run.record_silently();
+    play_recording(run, Destination::NewPlace, player);
     let mut details = Vec::new();
-    if at < text.len() {
+    if *at < text.len() {
         let events = text::count(record.next());
         details.push(format!("It is too long to be shown whole: these are its first {events} events."));
     } else if !reader.has_ended() {
         details.push(text::record::CUT_SHORT.to_owned());
     }
-    player.notices.show(NoticeView::with_english_lines(
-        Tone::Plain,
-        text::share::file_opened(&name),
-        details,
-    ));
+    player.notices.show(NoticeView::with_english_lines(Tone::Plain, text::share::file_opened(name), details));
 }

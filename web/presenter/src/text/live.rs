@@ -14,6 +14,11 @@ pub const NOBODY_TO_ASK: Phrase = phrase!(
      from here. Ask another node, or wait."
 );
 
+/// Says why the page gets no events from a node that does answer.
+pub const TOO_MANY_VIEWERS: Phrase = phrase!(
+    "Too many viewers watch the cluster through this node. The page connects when one of them leaves."
+);
+
 /// The reason why a link between two crashed nodes cannot be cut.
 pub(crate) const NOBODY_TO_CUT: Phrase =
     phrase!("Only a running node can cut a link, and both of its nodes are down.");

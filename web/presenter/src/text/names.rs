@@ -45,12 +45,15 @@ impl Names {
     /// Returns a sentence with the names in place of the ids. Keys and values stay as they are. The sentences about a
     /// message log have its names already, and those may be spelled like ids.
     pub fn in_text(&self, text: &str) -> String {
+        if self.typed == TypedNames::default() { text.to_owned() } else { self.in_place_of_ids(text) }
+    }
+
+    /// Like [`Names::in_text`], for a sentence that has ids even in a message log.
+    pub(crate) fn in_place_of_ids(&self, text: &str) -> String {
         let mut named = text.to_owned();
-        if self.typed != TypedNames::default() {
-            for range in literals(text).into_iter().rev() {
-                if let Ok(NodeId(node)) = text[range.clone()].parse() {
-                    named.replace_range(range, &self.node(node));
-                }
+        for range in literals(text).into_iter().rev() {
+            if let Ok(NodeId(node)) = text[range.clone()].parse() {
+                named.replace_range(range, &self.node(node));
             }
         }
         named

@@ -3,7 +3,7 @@
 use js_sys::{Date, encode_uri_component};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use mini_raft_presenter::msg::LiveMsg;
+use mini_raft_presenter::msg::{LiveMsg, Outage};
 use wasm_bindgen::JsCast;
 use web_sys::{EventSource, MessageEvent};
 
@@ -12,6 +12,14 @@ use super::{Connection, UNAUTHORIZED};
 use crate::browser::http::{fetch, options};
 use crate::browser::{delay, listen};
 
+const PATH: &str = "v1/cluster/events";
+/// The HTTP status with which a node refuses a further stream.
+const TOO_MANY_REQUESTS: u16 = 429;
+/// Time without a message after which the connection counts as lost, in seconds. Even a cluster in which nothing happens
+/// sends many messages a second. A browser reports no error if the node hangs, or if the network drops all packets.
+const SILENCE_S_MAX: u32 = 7;
+/// How often that time may double.
+const DOUBLINGS_MAX: u32 = 4;
 /// Delay before the page opens the stream again after an error, in milliseconds. The browser's own retries would end
 /// after a response that is not an event stream.
 const RETRY_MS: i32 = 500;
@@ -28,6 +36,11 @@ pub(super) struct Stream {
     lag: Lag,
     /// Number of messages since the page was last visible.
     backlog: u32,
+    /// Seconds since the last message, or since the source was opened.
+    silent_s: u32,
+    /// Number of sources in a row that were open, but silent. Each doubles the wait for the next one, because its first
+    /// message has the state of all nodes, and may take long on a slow network.
+    silent_sources: u32,
 }
 
 impl Connection {
@@ -48,6 +61,7 @@ impl Connection {
         let resume = move |_| {
             let is_closed = self.source().is_some_and(|source| source.ready_state() == EventSource::CLOSED);
             if is_closed && !document().hidden() {
+                self.stream.write_value().backlog = 0;
                 self.open_stream();
             }
         };
@@ -62,10 +76,36 @@ impl Connection {
     pub(super) fn open_stream(self) {
         let last_event_id = String::from(encode_uri_component(&self.stream.read_value().last_event_id));
         // This fails only for an invalid URL.
-        let Ok(source) = EventSource::new(&format!("v1/cluster/events?from={last_event_id}")) else { return };
+        let Ok(source) = EventSource::new(&format!("{PATH}?from={last_event_id}")) else { return };
         listen(&source, "message", Box::new(move |event| self.receive(event.unchecked_ref())));
         listen(&source, "error", Box::new(move |_| self.recover()));
-        self.replace_source(Some(source));
+        self.replace_source(Some(source.clone()));
+        self.stream.write_value().silent_s = 0;
+        spawn_local(self.replace_when_silent(source));
+    }
+
+    /// Reports the loss of the connection and opens another source, if this one stays silent for too long.
+    ///
+    /// This counts seconds instead of reading a clock: while the page is busy or asleep, messages wait as the timer does.
+    async fn replace_when_silent(self, source: EventSource) {
+        loop {
+            let _ = delay(1_000).await;
+            let mut stream = self.stream.write_value();
+            if stream.source.as_ref() != Some(&source) {
+                return;
+            }
+            let is_closed_on_purpose = self.is_locked.get_untracked() || stream.backlog > BACKLOG_MAX;
+            if is_closed_on_purpose && source.ready_state() == EventSource::CLOSED {
+                return;
+            }
+            stream.silent_s += 1;
+            if stream.silent_s > SILENCE_S_MAX << stream.silent_sources.min(DOUBLINGS_MAX) {
+                stream.silent_sources += u32::from(source.ready_state() == EventSource::OPEN);
+                break;
+            }
+        }
+        self.dispatcher.send(LiveMsg::Lost(Outage::NoAnswer));
+        self.open_stream();
     }
 
     /// A closed source sends no more events, so all events come from the latest one.
@@ -80,6 +120,8 @@ impl Connection {
     fn receive(self, message: &MessageEvent) {
         let lines = message.data().as_string().unwrap_or_default();
         let mut stream = self.stream.write_value();
+        stream.silent_s = 0;
+        stream.silent_sources = 0;
         if stream.lag.is_too_late(&lines, Date::now() as i64) {
             drop(stream);
             self.skip_to_present();
@@ -102,20 +144,28 @@ impl Connection {
         // The browser closes a source if the server has refused it. After a network error, it would reconnect.
         let was_refused = source.ready_state() == EventSource::CLOSED;
         source.close();
-        // An empty text tells the session that the connection is lost.
-        self.dispatcher.send(LiveMsg::Lines(String::new()));
         spawn_local(async move {
             // The browser does not reveal the status of a refused stream, so this sends another request.
-            let needs_token = was_refused
-                && fetch("v1/status", &options("HEAD", None))
-                    .await
-                    .is_some_and(|answer| answer.status == UNAUTHORIZED);
-            if !needs_token {
-                let _ = delay(RETRY_MS).await;
-            }
+            let refusal = if was_refused { fetch(PATH, &options("HEAD", None)).await } else { None };
+            let status = refusal.map(|answer| answer.status);
             // Meanwhile, the page may have stopped watching, or opened a new source.
-            if self.source() == Some(source) {
-                if needs_token { self.set_locked(true) } else { self.open_stream() }
+            let is_latest = || self.source().as_ref() == Some(&source);
+            if !is_latest() {
+                return;
+            }
+            let is_full = status == Some(TOO_MANY_REQUESTS);
+            self.dispatcher.send(LiveMsg::Lost(if is_full {
+                Outage::TooManyViewers
+            } else {
+                Outage::NoAnswer
+            }));
+            if status == Some(UNAUTHORIZED) {
+                self.set_locked(true);
+                return;
+            }
+            let _ = delay(RETRY_MS).await;
+            if is_latest() {
+                self.open_stream();
             }
         });
     }

@@ -2,13 +2,14 @@
 //! uses them by mistake.
 
 use leptos::prelude::*;
-use mini_raft_presenter::msg::LibraryMsg;
+use mini_raft_presenter::msg::{LibraryMsg, Outage};
+use mini_raft_presenter::text::live::TOO_MANY_VIEWERS;
 use mini_raft_presenter::{t, tr};
 
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::{Show, sentence};
 
-/// Shows which node the page connects to. If the node does not answer, a button opens a simulation instead.
+/// Shows which node the page connects to. If that fails, a button opens a simulation instead.
 #[component]
 pub fn Connecting() -> impl IntoView {
     let run = use_run();
@@ -16,12 +17,16 @@ pub fn Connecting() -> impl IntoView {
     let node = run.view(Refresh::Event, |session| {
         session.live.awaited_node(session.run()).unwrap_or_default().to_owned()
     });
-    let is_lost = run.view(Refresh::Event, |session| session.live.is_lost());
+    let outage = run.view(Refresh::Event, |session| session.live.outage());
+    let why = move || match outage.get() {
+        Some(Outage::TooManyViewers) => TOO_MANY_VIEWERS.get(),
+        _ => t!("The node does not answer. The page keeps trying to reach it."),
+    };
     view! {
         <main class="start" data-source="connecting" aria-live="polite">
             <strong>{move || sentence(tr!("Connecting to {server} …", server = node.read()))}</strong>
-            <Show when=move || is_lost.get()>
-                <p>{t!("The node does not answer. The page keeps trying to reach it.")}</p>
+            <Show when=move || outage.get().is_some()>
+                <p>{why}</p>
                 <p>
                     <button type="button" on:click=move |_| dispatcher.send(LibraryMsg::Load(0))>
                         {t!("Show a simulation instead")}

@@ -1,9 +1,11 @@
-//! The note on the stage while the node that serves the page does not answer.
+//! The note on the stage while the page gets no events from the node that serves it.
 
 use leptos::prelude::*;
 use mini_raft_presenter::cluster_view::run_source::RunSource;
+use mini_raft_presenter::msg::Outage;
 use mini_raft_presenter::panels::source::view::source_view;
 use mini_raft_presenter::session::PageSession;
+use mini_raft_presenter::text::live::TOO_MANY_VIEWERS;
 use mini_raft_presenter::{t, tr};
 
 use crate::state::{Refresh, use_run};
@@ -13,12 +15,19 @@ use crate::ui::node_name;
 /// the stage that follow it.
 #[component]
 pub fn LostConnection() -> impl IntoView {
-    let others = use_run().view(Refresh::Frame, other_nodes_if_lost);
+    let lost = use_run().view(Refresh::Frame, outage_and_other_nodes);
     move || {
-        let links = others.get()?.into_iter().map(link).collect_view();
+        let (outage, others) = lost.get()?;
+        let why = match outage {
+            Outage::NoAnswer => {
+                t!("The node that serves this page does not answer, so this picture is out of date.")
+            }
+            Outage::TooManyViewers => TOO_MANY_VIEWERS.get(),
+        };
+        let links = others.into_iter().map(link).collect_view();
         Some(view! {
             <div class="lost-connection">
-                <p>{t!("The node that serves this page does not answer, so this picture is out of date.")}</p>
+                <p>{why}</p>
                 {links}
             </div>
         })
@@ -26,10 +35,10 @@ pub fn LostConnection() -> impl IntoView {
 }
 
 /// The picture of a past moment stays true without a connection.
-fn other_nodes_if_lost(session: &PageSession) -> Option<Vec<(u32, String)>> {
-    let is_out_of_date =
-        session.live.is_lost() && matches!(session.source(), RunSource::Live { now: true, .. });
-    is_out_of_date.then(|| source_view(session).other_nodes)
+fn outage_and_other_nodes(session: &PageSession) -> Option<(Outage, Vec<(u32, String)>)> {
+    let outage = session.live.outage()?;
+    let shows_present = matches!(session.source(), RunSource::Live { now: true, .. });
+    shows_present.then(|| (outage, source_view(session).other_nodes))
 }
 
 fn link((node, url): (u32, String)) -> impl IntoView {

@@ -1,6 +1,7 @@
 //! The view of the source.
 
 use crate::cluster_view::run_source::RunSource;
+use crate::msg::Outage;
 use crate::session::PageSession;
 use crate::text::{live, message_log, record};
 use crate::{t, tr};
@@ -30,6 +31,9 @@ pub fn source_view(session: &PageSession) -> SourceView {
         }
         RunSource::Recording => (t!("Recording"), record::READ_ONLY.to_string()),
         RunSource::MessageLog => (t!("Message log"), message_log::ABOUT.to_owned()),
+        RunSource::Live { .. } if session.live.outage() == Some(Outage::TooManyViewers) => {
+            (t!("No connection"), live::TOO_MANY_VIEWERS.to_string())
+        }
         RunSource::Live { .. } if is_lost => (
             t!("No connection"),
             tr!(

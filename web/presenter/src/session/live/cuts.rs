@@ -10,6 +10,8 @@ use mini_raft_core::sim::{Machine, Status, World};
 use mini_raft_core::time::Micros;
 use serde_json::Value;
 
+use super::observations::Observations;
+
 /// The time between two requests for the status of a node.
 const POLL_INTERVAL: Micros = Micros::from_millis(1_000);
 
@@ -19,6 +21,8 @@ pub(super) struct Cuts {
     nodes: BTreeMap<NodeId, NodeCuts>,
     /// The moments at which the cuts of all nodes became known (true), or unknown again, in order.
     knowledge: Vec<(Micros, bool)>,
+    /// Whether a node whose cuts were unknown has reported some since the record was last brought up to date.
+    has_old_cuts: bool,
 }
 
 /// The cuts of one process.
@@ -76,8 +80,9 @@ impl Cuts {
         let Some(cuts) = self.nodes.values_mut().find(|cuts| cuts.awaited == Some(number)) else { return };
         cuts.awaited = None;
         let reported = cuts_in_status(answer);
-        cuts.is_reported = reported.is_some();
+        let was_reported = std::mem::replace(&mut cuts.is_reported, reported.is_some());
         if let Some(by_peer) = reported {
+            self.has_old_cuts |= !was_reported && !by_peer.is_empty();
             cuts.by_peer = by_peer;
         }
     }
@@ -96,13 +101,30 @@ impl Cuts {
         self.nodes.remove(&node);
     }
 
+    /// Cuts may change while the page has no connection, and the answers to its polls may never arrive.
+    pub(super) fn on_outage(&mut self) {
+        for cuts in self.nodes.values_mut() {
+            cuts.is_reported = false;
+            cuts.awaited = None;
+        }
+    }
+
     /// Brings the links of the record up to date.
-    pub(super) fn record(&mut self, reader: &mut Reader) {
-        let links: Vec<_> = reader.world().network().links().map(|(from, to, _)| (from, to)).collect();
-        for (from, to) in links {
-            reader.set_cut(from, to, self.of(from, to).outgoing || self.of(to, from).incoming);
+    pub(super) fn record(&mut self, reader: &mut Reader, observations: &mut Observations) {
+        let links = reader.world().network().links();
+        let links: Vec<_> = links.map(|(from, to, link)| (from, to, link.cut)).collect();
+        let mut added = Vec::new();
+        for (from, to, was_cut) in links {
+            let is_cut = self.of(from, to).outgoing || self.of(to, from).incoming;
+            reader.set_cut(from, to, is_cut);
+            if is_cut && !was_cut {
+                added.push((from, to));
+            }
         }
         let now = reader.record().until();
+        if std::mem::take(&mut self.has_old_cuts) {
+            observations.add_old_cuts(added, now);
+        }
         let is_reported = |id| self.nodes.get(&id).is_some_and(|cuts| cuts.is_reported);
         let are_known = !self.nodes.is_empty() && running(reader.world()).all(is_reported);
         if are_known != self.are_known_at(now) {

@@ -3,6 +3,7 @@
 
 mod cuts;
 mod fresh_views;
+mod observations;
 mod requests;
 mod writes;
 
@@ -15,14 +16,16 @@ use serde_json::Value;
 
 use self::cuts::Cuts;
 use self::fresh_views::FreshViews;
+pub(crate) use self::observations::Observation;
+use self::observations::Observations;
 use self::requests::Requests;
 use self::writes::CommittedWrites;
 use super::outbox::Outbox;
-use super::player::Player;
-use super::recording::play_recording;
+use super::player::{Destination, Player};
+use super::recording::{play_recording, run_of};
 use super::run::ActiveRun;
 use crate::cluster_view::run_source::RunSource;
-use crate::msg::{ClusterMsg, LiveMsg};
+use crate::msg::{ClusterMsg, LiveMsg, Outage, Place};
 use crate::text;
 
 /// Distance from the end of the record to which live playback jumps. It can then continue until the next events arrive.
@@ -53,8 +56,8 @@ struct Feed {
     reader: Reader,
     /// The node that sends the events of the whole cluster.
     node: String,
-    /// Whether the connection to that node works.
-    is_connected: bool,
+    /// Why that node sends no events. `None` while the connection works.
+    outage: Option<Outage>,
     /// Whether the page can crash, pause and isolate the nodes.
     chaos: bool,
     /// Real time since the last lines arrived or the connection was lost, in microseconds.
@@ -68,6 +71,7 @@ struct Feed {
     writes: CommittedWrites,
     cuts: Cuts,
     fresh_views: FreshViews,
+    observations: Observations,
 }
 
 impl LiveCluster {
@@ -96,7 +100,22 @@ impl LiveCluster {
 
     /// Whether the connection to the watched cluster is lost.
     pub fn is_lost(&self) -> bool {
-        self.feed.as_ref().is_some_and(|feed| !feed.is_connected)
+        self.outage().is_some()
+    }
+
+    /// Why the connection to the watched cluster is lost, if it is.
+    pub fn outage(&self) -> Option<Outage> {
+        self.feed.as_ref()?.outage
+    }
+
+    /// What the story of this run must tell besides its events, each with its moment.
+    pub(crate) fn observations(&self, run: &ActiveRun) -> Vec<(Micros, Observation)> {
+        let Some(feed) = self.feed.as_ref().filter(|feed| feed.run_id == Some(run.id())) else {
+            return Vec::new();
+        };
+        let closed = feed.gaps.iter().filter(|(_, until)| *until < Micros::MAX);
+        let gaps = closed.map(|&(from, until)| (from, Observation::Gap { until }));
+        gaps.chain(feed.observations.0.iter().cloned()).collect()
     }
 
     /// Whether links that look whole at this moment may be cut, because a node has not reported its cuts.
@@ -106,7 +125,7 @@ impl LiveCluster {
 
     /// The other nodes that were running, each with its address, while the connection is lost. Otherwise none.
     pub(crate) fn other_nodes(&self, run: &ActiveRun) -> Vec<(u32, String)> {
-        let Some(feed) = self.feed.as_ref().filter(|feed| !feed.is_connected) else { return Vec::new() };
+        let Some(feed) = self.feed.as_ref().filter(|feed| feed.outage.is_some()) else { return Vec::new() };
         let mut others = Vec::new();
         for source in feed.reader.sources() {
             let is_running = run.world().machine(source.id).is_some_and(|machine| machine.node().is_some());
@@ -141,12 +160,15 @@ impl LiveCluster {
             }
             (LiveMsg::Lines(lines), Some(feed)) => {
                 feed.receive(&lines, player);
-                if feed.is_connected {
-                    outbox.requests.extend(self.requests.poll_statuses(feed));
-                    outbox.wants_fresh_views |= feed.fresh_views.take_due(&feed.reader);
-                }
+                outbox.requests.extend(self.requests.poll_statuses(feed));
+                outbox.wants_fresh_views |= feed.fresh_views.take_due(&feed.reader);
             }
-            (LiveMsg::Lines(_), None) => {}
+            (LiveMsg::Lost(outage), Some(feed)) => {
+                feed.outage = Some(outage);
+                feed.silent_us = 0;
+                feed.cuts.on_outage();
+            }
+            (LiveMsg::Lines(_) | LiveMsg::Lost(_), None) => {}
             (LiveMsg::Reply(reply), feed) => {
                 self.requests.on_reply(&reply, feed.as_mut(), &mut player.notices)
             }
@@ -155,8 +177,11 @@ impl LiveCluster {
 
     /// Asks the nodes of the watched cluster to do this, or returns why it cannot.
     pub(super) fn send(&mut self, msg: &ClusterMsg, outbox: &mut Outbox) -> Result<(), &'static str> {
+        if self.outage() == Some(Outage::TooManyViewers) {
+            return Err(text::live::TOO_MANY_VIEWERS.get());
+        }
         let feed =
-            self.feed.as_mut().filter(|feed| feed.is_connected).ok_or(text::live::NOBODY_TO_ASK.get())?;
+            self.feed.as_mut().filter(|feed| feed.outage.is_none()).ok_or(text::live::NOBODY_TO_ASK.get())?;
         outbox.requests.extend(self.requests.start(msg, feed)?);
         Ok(())
     }
@@ -204,7 +229,7 @@ impl Feed {
         Feed {
             reader: Reader::new(),
             node,
-            is_connected: true,
+            outage: None,
             chaos,
             silent_us: 0,
             gaps: Vec::new(),
@@ -213,6 +238,7 @@ impl Feed {
             writes: CommittedWrites::default(),
             cuts: Cuts::default(),
             fresh_views: FreshViews::default(),
+            observations: Observations::default(),
         }
     }
 
@@ -221,23 +247,24 @@ impl Feed {
         self.reader.record().until() + FEED_DELAY + Micros(self.silent_us)
     }
 
-    /// Processes lines of the cluster's event stream. An empty text means that the connection is lost.
+    /// Processes lines of the cluster's event stream.
     fn receive(&mut self, lines: &str, player: &mut Player) {
         // A record has a fixed set of nodes, so a new one begins when a node has joined or moved.
-        if self.starts_with_other_nodes(lines) {
+        if let Some(joined) = self.joined_nodes(lines) {
             *self = Feed::new(self.node.clone(), self.chaos);
+            self.observations.0.push((Micros::ZERO, Observation::NewRecord { joined }));
             player.playback.follows_live = true;
         }
         // A refusal may say that a node is unreachable, or lacks a flag. That ends when the node is back.
-        let has_reconnected = !self.is_connected && !lines.is_empty();
+        let has_reconnected = self.outage.take().is_some();
         if has_reconnected || lines.lines().any(|line| is_event(line, "restart") || is_event(line, "view")) {
             player.notices.clear_refusal();
         }
-        self.is_connected = !lines.is_empty();
         self.silent_us = 0;
         let was_empty = self.reader.record().next() == 0;
         let mut error = None;
         for line in lines.lines() {
+            let is_first_view = self.is_first_view(line);
             if let Err(problem) = self.reader.line(line) {
                 error = Some(problem);
                 // Without this line, the node's later ones would give a wrong picture.
@@ -251,9 +278,10 @@ impl Feed {
                 self.cuts.on_crash(node);
             }
             self.update_gaps(line);
+            self.observations.observe(line, is_first_view, &self.reader);
             self.writes.observe(line, self.reader.record().until());
         }
-        self.cuts.record(&mut self.reader);
+        self.cuts.record(&mut self.reader, &mut self.observations);
         if self.reader.record().next() > EVENTS_MAX + self.reader.record().first() {
             let first = self.reader.record().first() + EVENTS_FORGOTTEN;
             self.reader.record_mut().forget_before(first);
@@ -263,7 +291,8 @@ impl Feed {
         if was_empty && record.next() > 0 {
             let follows = player.playback.follows_live;
             let about = text::live::about(&self.node, self.reader.sources().len() as u64);
-            play_recording(text::live::NAME.to_owned(), about, Micros::MAX, record, player);
+            let run = run_of(text::live::NAME.to_owned(), about, Micros::MAX, record);
+            play_recording(run, Destination::Place(Place::Cluster), player);
             player.playback.follows_live = follows;
             self.run_id = Some(player.run.id());
         } else if self.run_id.is_some() {
@@ -278,17 +307,31 @@ impl Feed {
         }
     }
 
-    fn starts_with_other_nodes(&self, lines: &str) -> bool {
-        let Some(start) = lines.lines().next().filter(|line| is_event(line, "start")) else { return false };
+    /// Returns the new nodes, if these lines start a stream of other nodes or addresses than the record has.
+    fn joined_nodes(&self, lines: &str) -> Option<Vec<NodeId>> {
+        let start = lines.lines().next().filter(|line| is_event(line, "start"))?;
         let mut reader = Reader::new();
-        !self.reader.sources().is_empty()
-            && reader.line(start).is_ok()
-            && reader.sources() != self.reader.sources()
+        reader.line(start).ok()?;
+        let known = self.reader.sources();
+        if known.is_empty() || reader.sources() == known {
+            return None;
+        }
+        let named = reader.sources().iter().map(|source| source.id);
+        Some(named.filter(|id| known.iter().all(|source| source.id != *id)).collect())
+    }
+
+    /// Whether this line is the state of a node that the record knows nothing of.
+    fn is_first_view(&self, line: &str) -> bool {
+        is_event(line, "view")
+            && node_of(line)
+                .and_then(|node| self.reader.world().machine(node))
+                .is_some_and(|machine| machine.boots() == 0)
     }
 
     /// Updates the list of gaps. After an interruption, the stream begins again with the line `start`.
     ///
-    /// A gap ends at `Micros::MAX` until the first event after it has arrived.
+    /// A gap ends at `Micros::MAX` until the first event after it has arrived. A crash does not end it: the stream
+    /// infers that, and gives it the earliest time that it has.
     fn update_gaps(&mut self, line: &str) {
         let until = self.reader.record().until();
         if is_event(line, "start") && until > Micros::ZERO {
@@ -297,6 +340,7 @@ impl Feed {
         if let Some((from, to)) = self.gaps.last_mut()
             && *to == Micros::MAX
             && until > *from
+            && !is_event(line, "crash")
         {
             *to = until;
             if until < *from + GAP_MIN {

@@ -355,7 +355,10 @@ impl Player {
     fn run_to(&mut self, at: Micros) {
         self.notices.clear_refusal();
         self.seek(at);
-        if self.run.now() < at && !self.run.is_recording() && !self.simulate_to(at) {
+        if self.run.now() < at && self.run.is_recording() {
+            // The record of a live cluster reaches further than the run has been played.
+            self.go_to(at);
+        } else if self.run.now() < at && !self.simulate_to(at) {
             self.notices.refuse(text::moments::TOO_FAR.get());
         }
         self.pause_at_key_moment();

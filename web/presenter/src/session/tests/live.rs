@@ -3,7 +3,10 @@
 use super::recordings::recording;
 use super::*;
 use crate::cluster_view::run_source::RunSource;
-use crate::msg::{BreakCondition, Breakpoint, ClusterMsg, ClusterReply, LibraryMsg, LiveMsg, PlaybackMsg};
+use crate::msg::{
+    BreakCondition, Breakpoint, ClusterMsg, ClusterReply, LibraryMsg, LiveMsg, Outage, PlaybackMsg,
+};
+use crate::panels::source::view::source_view;
 use crate::panels::stage::scene::scene;
 use crate::panels::state_machines::view::state_view;
 use crate::session::live::GAP_MIN;
@@ -55,7 +58,7 @@ fn a_cluster_is_awaited_until_its_first_events() {
         session
     };
     let mut session = watch();
-    session.update(LiveMsg::Lines(String::new()));
+    session.update(LiveMsg::Lost(Outage::NoAnswer));
     assert_eq!(session.live.awaited_node(session.run()), Some("node-0"), "it is asked again");
     session.update(LiveMsg::Lines(recording()));
     assert_eq!(session.live.awaited_node(session.run()), None);
@@ -74,7 +77,7 @@ fn the_user_can_follow_a_cluster_go_back_and_return_to_the_present() {
     assert_eq!(session.refusal(), Some(text::live::PAST.get()));
     session.update(PlaybackMsg::SkipAhead);
     assert_eq!(leader(&session), Some(2));
-    session.update(LiveMsg::Lines(String::new()));
+    session.update(LiveMsg::Lost(Outage::NoAnswer));
     assert!(session.live.is_lost());
     assert_eq!(session.live.other_nodes(session.run()), [(2, "http://127.0.0.1:8002".to_owned())]);
 }
@@ -92,6 +95,28 @@ fn at_a_break_point_the_page_is_in_the_past_of_the_cluster() {
     play_until(&mut session, "the break-point", |session| !session.player.is_playing());
     assert_eq!(session.world().now(), Micros(800_000));
     assert_eq!(session.source(), RunSource::Live { chaos: false, now: false });
+}
+
+#[test]
+fn a_node_with_too_many_viewers_is_not_said_to_be_silent() {
+    let mut session = watched(true);
+    session.update(LiveMsg::Lost(Outage::TooManyViewers));
+    assert_eq!(source_view(&session).about, text::live::TOO_MANY_VIEWERS.get());
+    session.update(ClusterMsg::HealAll);
+    assert_eq!(session.refusal(), Some(text::live::TOO_MANY_VIEWERS.get()));
+    pass_second(&mut session, &[]);
+    assert_eq!((session.live.outage(), session.refusal()), (None, None));
+}
+
+#[test]
+fn a_typed_time_reaches_what_was_recorded_while_the_page_was_paused() {
+    let mut session = watched(false);
+    session.update(PlaybackMsg::Pause);
+    session.update(LiveMsg::Lines(r#"{"t_us":9000000,"ev":"now"}"#.to_owned()));
+    session.update(PlaybackMsg::RunTo { at_us: 8_000_000 });
+    assert_eq!(session.now(), Micros(8_000_000));
+    session.update(PlaybackMsg::RunTo { at_us: 20_000_000 });
+    assert_eq!(session.now(), Micros(9_000_000));
 }
 
 #[test]
@@ -169,7 +194,7 @@ fn the_page_begins_again_when_a_node_has_joined() {
 fn an_interruption_leaves_a_gap() {
     let mut session = watched(false);
     assert_eq!(session.live.gaps(), []);
-    session.update(LiveMsg::Lines(String::new()));
+    session.update(LiveMsg::Lost(Outage::NoAnswer));
     let began_again = |t_ms: u64| {
         let first = recording().lines().next().expect("it begins").to_owned();
         first.replace("\"cut_short\"", &format!("\"began_ms\":{t_ms},\"cut_short\""))
@@ -195,7 +220,7 @@ fn healing_asks_nothing_of_a_crashed_node() {
 fn a_refusal_ends_when_the_node_is_back() {
     let mut session = watched(true);
     let time_passes = LiveMsg::Lines(r#"{"t_us":1600000,"ev":"now"}"#.to_owned());
-    session.update(LiveMsg::Lines(String::new()));
+    session.update(LiveMsg::Lost(Outage::NoAnswer));
     session.update(ClusterMsg::HealAll);
     assert_eq!(session.refusal(), Some(text::live::NOBODY_TO_ASK.get()));
     session.update(time_passes.clone());

@@ -6,11 +6,11 @@ use super::*;
 use crate::analysis::health::Health;
 use crate::panels::dashboard::view::shown_overview;
 
-const WHOLE: &str = r#"{"chaos":true,"cuts":{"to":[],"from":[]}}"#;
-const CUT_FROM_LEADER: &str = r#"{"chaos":true,"cuts":{"to":["node-2"],"from":["node-2"]}}"#;
+pub(super) const WHOLE: &str = r#"{"chaos":true,"cuts":{"to":[],"from":[]}}"#;
+pub(super) const CUT_FROM_LEADER: &str = r#"{"chaos":true,"cuts":{"to":["node-2"],"from":["node-2"]}}"#;
 
 /// Answers the polls: node-0 has this status, and the others have no cuts.
-fn report(session: &mut PageSession, status: &str) {
+pub(super) fn report(session: &mut PageSession, status: &str) {
     for poll in std::mem::take(&mut session.outbox.requests) {
         reply(session, &poll, 200, if poll.path == "v1/cluster/node-0/status" { status } else { WHOLE });
     }

@@ -94,6 +94,22 @@ fn the_story_of_a_log_counts_no_votes_and_no_entries() {
 }
 
 #[test]
+fn the_story_of_a_log_tells_its_split_votes() {
+    let mut log = Log(Log::clean().0[..1].to_vec());
+    for term in 1..=20 {
+        for (src, dest) in [("a", "b"), ("b", "c"), ("c", "a")] {
+            let ask = json!({"term": term, "last_log_index": 0, "last_log_term": 0});
+            log.add(json!({"ev": "send", "id": log.0.len(), "src": src, "dest": dest, "body": ask}));
+        }
+    }
+    let mut session = opened(&log);
+    session.update(MessageLogMsg::GoToLine(u64::MAX));
+    let expected =
+        "a, b and c ask for votes, again and again. The next term begins before any message shows a win.";
+    assert_eq!(told(&session), [expected]);
+}
+
+#[test]
 fn a_log_opens_at_its_first_finding_with_its_proof_in_view() {
     let session = opened(&Log::broken());
     assert_eq!(session.finding().map(|finding| finding.rule), Some("matching-kept"));

@@ -27,6 +27,7 @@ mod lesson_actions;
 mod lesson_runs;
 mod live;
 mod live_cuts;
+mod live_story;
 mod menu;
 mod message_logs;
 mod navigation;

@@ -8,6 +8,7 @@ use crate::history::causes::{RootCause, chain};
 use crate::msg::{ClusterMsg, FileFormat, LibraryMsg, Msg, PlaybackMsg, ShareMsg};
 use crate::panels::events::story::tests::told;
 use crate::panels::inspector::view::inspector_view;
+use crate::panels::timeline::view::timeline;
 use crate::text;
 
 /// Returns a recording of three nodes. The second leads in term 1 until it crashes, and the third leads in term 2.
@@ -75,6 +76,29 @@ fn a_recording_plays_in_both_directions_and_cannot_be_changed() {
     assert_eq!(leader(&session).as_deref(), Some("node-1"));
     session.update(LibraryMsg::Load(0));
     assert!(!session.run().is_recording());
+}
+
+#[test]
+fn a_long_recording_shows_its_progress_and_is_then_known_to_its_end() {
+    let commit = |t_us| format!(r#"{{"t_us":{t_us},"ev":"commit","node":"node-2","term":2,"index":1}}"#);
+    let mut lines: Vec<String> = (0..101_000).map(|count| commit(1_000_000 + 100 * count)).collect();
+    lines.push(r#"{"t_us":15000000,"ev":"crash","node":"node-2","term":2}"#.to_owned());
+    let mut session = session();
+    session.update(Msg::OpenFile { name: "run.jsonl".to_owned(), text: recording() + &lines.join("\n") });
+    let mut titles = Vec::new();
+    while session.is_reading() {
+        session.read_recording(|| true);
+        titles.push(session.notice().title.clone());
+    }
+    for percent in [10, 50, 90] {
+        assert!(titles.contains(&text::share::reading("run.jsonl", percent)), "{percent}");
+    }
+    assert!(session.player.is_playing() && leader(&session).as_deref() == Some("node-1"));
+    assert_eq!(timeline(&session).end_us, 15_000_000);
+    session.update(PlaybackMsg::RunTo { at_us: 14_000_000 });
+    assert_eq!((session.now(), leader(&session).as_deref()), (Micros(14_000_000), Some("node-2")));
+    session.update(PlaybackMsg::Seek { at_us: 15_000_000 });
+    assert_eq!(told(&session).last().map(String::as_str), Some("node-2 goes down."));
 }
 
 #[test]

@@ -1,11 +1,13 @@
 //! The view model of the story: its lines around the present moment, with the key moments of the scenario among them.
 
+mod observations;
 #[cfg(test)]
 pub(crate) mod tests;
 mod words;
 
 use mini_raft_core::sim::{Event, EventKind};
 
+use self::observations::add_observations;
 use self::words::{Words, completed, words};
 use crate::analysis::story::{Happening, Line};
 use crate::graphics::term_colour::hue;
@@ -94,6 +96,9 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
         all.retain(|line| line.event.seq < past_count);
     }
 
+    let observations = session.live.observations(run);
+    all.retain(|line| !observations.iter().any(|(_, observation)| observation.replaces(line.event)));
+
     let present = all.partition_point(|line| line.event.seq < past_count);
     let kept = read_from.map(|event| all.partition_point(|line| line.event.seq < event));
     let first = kept.filter(|kept| *kept <= present).unwrap_or(present.saturating_sub(PAST_MAX));
@@ -116,6 +121,7 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
     if screen.has(Feature::Description) && screen.run != RunKind::MessageLog {
         add_key_moments(&mut view, session);
     }
+    add_observations(&mut view, &observations, run.now());
     view
 }
 
@@ -124,7 +130,10 @@ fn story_line(line: &Line, kind: RunKind, wipes: &[&Event], loss: Option<Loss>, 
     let wiped: Vec<_> =
         wipes.iter().filter(|wipe| wipe.seq < event.seq).filter_map(|wipe| wipe.node).collect();
     let Words { text, note } = completed(words(line, kind, &wiped), line, loss);
-    let (subject, text) = split_subject(event, names, text);
+    let (subject, mut text) = split_subject(event, names, text);
+    if kind == RunKind::MessageLog {
+        text = names.in_place_of_ids(&text);
+    }
     let (mark, note_from) = match (&line.happening, &event.kind) {
         (Happening::Leads { commits, .. }, _) => (Mark::Leader, commits.map(|commits| commits.since)),
         (Happening::Request { answer }, _) => (Mark::Dot, answer.map(|answer| answer.seq)),

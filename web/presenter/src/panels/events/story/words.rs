@@ -45,6 +45,13 @@ pub(super) fn words(line: &Line, kind: RunKind, wiped: &[NodeId]) -> Words {
             noted(format!("{node} steps down."), reason_to_step_down(why, wiped))
         }
         Happening::StepsDown(None) => plain(format!("{node} no longer leads.")),
+        // A program with a bug may win an election, and still send nothing as the leader.
+        Happening::ElectionsFail { candidates, is_repeated } if kind == RunKind::MessageLog => {
+            let verb = if candidates.len() == 1 { "asks" } else { "ask" };
+            let again = if *is_repeated { ", again and again" } else { "" };
+            let text = format!("{} {verb} for votes{again}.", names(candidates));
+            noted(text, "The next term begins before any message shows a win.")
+        }
         Happening::ElectionsFail { candidates, is_repeated } => failed_elections(candidates, *is_repeated),
         Happening::MoreLinks(others) => links(event, others, line.server_count),
         Happening::Request { answer } => {

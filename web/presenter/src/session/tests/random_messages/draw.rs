@@ -311,6 +311,7 @@ impl Draw<'_> {
         one_of! { self;
             1 * Connect { .. } => Connect { by: "node-0".to_owned(), chaos: true },
             1 * Lines(_) => Lines(String::new()),
+            1 * Lost(_) => Lost(crate::msg::Outage::NoAnswer),
             1 * Reply(_) => Reply(ClusterReply::default()),
         }
     }
