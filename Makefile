@@ -2,8 +2,8 @@
 #
 # Each target first installs the tools that it needs and that are missing, with scripts/setup.sh.
 
-SHELL := bash
-.SHELLFLAGS := -euo pipefail -c
+# The options are not in .SHELLFLAGS, because make 3.81 of macOS ignores that, and a failed command could go unnoticed.
+SHELL := bash -euo pipefail
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
 # Targets run in the given order, because the tests of the page need the built page.
@@ -229,7 +229,7 @@ trunk-test: ## Test `trunk serve`: open its page in headless Chromium, and see i
 	NO_COLOR=1 $(WASM_ENV) $(RUN) node --test --test-timeout=1800000 tests/e2e/trunk-serve.mjs
 
 .PHONY: setup-test
-setup-test: ## Test that set-up downloads tools and compiles those that it cannot download, and what `make test` does if some are missing
+setup-test: ## Test that set-up downloads or compiles its tools, and what `make test` does if some are missing, also with stand-ins for other systems
 	scripts/setup-test.sh
 	scripts/missing-tools-test.sh
 

@@ -41,14 +41,16 @@ has_version() {
     esac
 }
 
+CHROMIUM_NAMES=(chromium chromium-browser google-chrome google-chrome-stable
+    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" /Applications/Chromium.app/Contents/MacOS/Chromium)
+
 # Sets CHROMIUM, CHROMIUM_SHELL (Chromium without windows), CHROMEDRIVER, FIREFOX and WEBKIT (the small browser that
 # comes with WebKitGTK) to the paths of these programs. The variable of a missing program is empty.
 find_browsers() {
-    CHROMIUM=${MINI_RAFT_CHROMIUM:-$(first_of chromium chromium-browser google-chrome google-chrome-stable \
-        "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" /Applications/Chromium.app/Contents/MacOS/Chromium)}
-    CHROMIUM_SHELL=${MINI_RAFT_CHROMIUM:-$(first_of chromium-headless-shell)}
-    CHROMEDRIVER=${CHROMEDRIVER:-$(first_of chromedriver "${CHROMEWEBDRIVER:-/usr/lib/chromium}/chromedriver")}
-    FIREFOX=${MINI_RAFT_FIREFOX:-$(first_of firefox-esr firefox /Applications/Firefox.app/Contents/MacOS/firefox)}
+    CHROMIUM=${MINI_RAFT_CHROMIUM:-$(first_that_runs "${CHROMIUM_NAMES[@]}")}
+    CHROMIUM_SHELL=${MINI_RAFT_CHROMIUM:-$(first_that_runs chromium-headless-shell)}
+    CHROMEDRIVER=${CHROMEDRIVER:-$(first_that_runs chromedriver "${CHROMEWEBDRIVER:-/usr/lib/chromium}/chromedriver")}
+    FIREFOX=${MINI_RAFT_FIREFOX:-$(first_that_runs firefox-esr firefox /Applications/Firefox.app/Contents/MacOS/firefox)}
     # On Ubuntu, Firefox is a snap, which cannot read a profile in /tmp.
     if grep -qs /snap/bin/firefox "$FIREFOX"; then FIREFOX=; fi
     WEBKIT=
@@ -66,4 +68,15 @@ first_of() {
     done
 }
 
-find_browsers
+# On Ubuntu, the browsers and their drivers can be stubs that only ask for a snap.
+first_that_runs() {
+    local name
+    for name in "$@"; do
+        if runs "$name"; then
+            command -v "$name"
+            return
+        fi
+    done
+}
+
+runs() { "$1" --version </dev/null >/dev/null 2>&1; }

@@ -304,7 +304,7 @@ need_npm_packages() {
     say "installing $what from npm (about $seconds seconds)"
     mkdir -p "$into"
     if [ "$from" != "$into" ]; then cp "$from/package.json" "$from/package-lock.json" "$from/.npmrc" "$into/"; fi
-    (cd "$into" && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error)
+    (cd "$into" && system_npm ci --ignore-scripts --no-audit --no-fund --loglevel=error)
     cp "$from/package-lock.json" "$into/node_modules/.installed-lock.json"
 }
 
@@ -321,10 +321,17 @@ need_node() {
     esac
     say "Node.js $(node --version) is too old, so installing $NODE_VERSION into $TOOLS_SHOWN (about 20 seconds)"
     mkdir -p "$TOOLS/node"
-    npm install --prefix "$TOOLS/node" --no-save --no-audit --no-fund --loglevel=error "$package@$NODE_VERSION"
+    system_npm install --prefix "$TOOLS/node" --no-save --no-audit --no-fund --loglevel=error "$package@$NODE_VERSION"
     ln -sfn "node_modules/$package/bin" "$TOOLS/node/bin"
     hash -r
     is_node_new_enough || fail "the Node.js in $TOOLS_SHOWN does not run here"
+}
+
+# Runs npm with the system's Node.js. The npm of Debian and Ubuntu keeps its modules in a folder that only their own
+# Node.js searches, so it fails with the newer one in the folder of the tools.
+system_npm() {
+    local newer=$TOOLS/node/bin:
+    PATH=${PATH//"$newer"/} npm "$@"
 }
 
 is_node_new_enough() {
@@ -336,19 +343,40 @@ is_node_new_enough() {
 # --- Browsers --------------------------------------------------------------------------------------------
 
 need_chromium() {
-    if [ -z "$CHROMIUM" ]; then
-        need_system_packages "Chromium, for the tests in a browser" 30 chromium fonts-dejavu-core fonts-noto-color-emoji
+    local installed=${MINI_RAFT_CHROMIUM:-$(first_of "${CHROMIUM_NAMES[@]}")}
+    find_browsers
+    if [ -z "$installed" ]; then
+        # In a subshell, because the advice below must follow a failure too.
+        (need_system_packages "Chromium, for the tests in a browser" 30 chromium fonts-dejavu-core fonts-noto-color-emoji) || true
+        installed=$(first_of "${CHROMIUM_NAMES[@]}")
         find_browsers
     fi
-    [ -n "$CHROMIUM" ] || fail "no Chromium or Chrome found; name one in MINI_RAFT_CHROMIUM"
+    runs "$CHROMIUM" && return
+    explain_why_it_does_not_run "$installed"
+    if has apt-get; then
+        say "Ubuntu's Chromium needs snapd; without that, install the .deb of Google Chrome: https://www.google.com/chrome" >&2
+    fi
+    fail "if you have a Chromium or Chrome elsewhere, name it in MINI_RAFT_CHROMIUM"
 }
 
 need_chromedriver() {
-    if [ -z "$CHROMEDRIVER" ]; then
-        need_system_packages "Chromium's driver, for the tests of the components" 10 chromium-driver
+    local installed=${CHROMEDRIVER:-$(first_of chromedriver)}
+    if [ -z "$installed" ]; then
+        (need_system_packages "Chromium's driver, for the tests of the components" 10 chromium-driver) || true
+        installed=$(first_of chromedriver)
         find_browsers
     fi
-    [ -n "$CHROMEDRIVER" ] || fail "no chromedriver found; name one in CHROMEDRIVER"
+    runs "$CHROMEDRIVER" && return
+    explain_why_it_does_not_run "$installed"
+    fail "for Google Chrome, get the chromedriver of its version: https://googlechromelabs.github.io/chrome-for-testing" \
+        "name that driver in CHROMEDRIVER"
+}
+
+# Prints the program's own complaint. The argument is empty if no program is installed.
+explain_why_it_does_not_run() {
+    [ -n "$1" ] || return 0
+    say "$1 does not run:" >&2
+    "$1" --version </dev/null 2>&1 | sed '/^$/d; s/^/    /' >&2 || true
 }
 
 # Installs the program that goes with Debian's Chromium and has no windows. It is optional: it only makes the tests faster.
@@ -361,9 +389,9 @@ want_headless_shell() {
 # Installs Firefox, and WebKit in place of Safari, with a virtual screen. They are optional: without them, the page is
 # tested only in Chromium.
 want_other_browsers() {
+    find_browsers
     [ -n "$FIREFOX" ] || want_system_packages "Firefox, in which the page is tested as well" 40 firefox-esr
     [ -n "$WEBKIT" ] || want_system_packages "WebKit, in which the page is tested as well" 40 webkit2gtk-driver xvfb
-    find_browsers
 }
 
 need_system_packages() {

@@ -5,6 +5,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh
 source scripts/env.sh
+find_browsers
 
 mkdir -p target
 sed "s|\"/usr/bin/chromium\"|\"$CHROMIUM\"|" webdriver.json >target/webdriver.json
