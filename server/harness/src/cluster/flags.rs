@@ -178,11 +178,13 @@ mod tests {
     #[test]
     fn paths_in_flags_become_absolute() {
         let here = std::env::current_dir().expect("a directory");
-        let here = here.to_str().expect("UTF-8");
+        // Windows has another separator, and its absolute paths begin with a drive.
+        let config = format!("--config={}", here.join("a.toml").display());
+        let token = format!("--client-token-file={}", here.join("x").join("t").display());
+        let elsewhere = format!("--config={}", here.with_file_name("b").display());
         let flags =
-            owned(&["--config", "a.toml", "--log-format", "json", "--client-token-file=x/t", "--config=/b"]);
-        let (config, token) = (format!("--config={here}/a.toml"), format!("--client-token-file={here}/x/t"));
-        let expected = [&config, "--log-format", "json", &token, "--config=/b"];
+            owned(&["--config", "a.toml", "--log-format", "json", "--client-token-file=x/t", &elsewhere]);
+        let expected = [&config, "--log-format", "json", &token, &elsewhere];
         assert_eq!(for_any_directory(&flags), expected);
     }
 
