@@ -160,6 +160,15 @@ pageTest("In Play, the name of a run and the sentence about Raft each have their
   }
 });
 
+pageTest("In a small laptop's window, Learn how stays beside Play's heading, above its duration", { fragment: "#view=play", viewport: { width: 1100, height: 700 } }, async ({ page }) => {
+  const box = (part) => page.locator(`.about-raft ${part}`).boundingBox();
+  const heading = await box("h2");
+  const link = await box(".link");
+  const duration = await box(".learn-more span");
+  assert.ok(link.x >= heading.x + heading.width, "the link is beside the heading");
+  assert.ok(Math.abs(link.x + link.width - duration.x - duration.width) < 1, "its duration ends where it does");
+});
+
 const STILL = { reducedMotion: "reduce", fragment: "#lesson=0" };
 
 for (const viewport of IS_FULL_RUN ? [AT_400_PERCENT, AT_200_PERCENT] : []) {
