@@ -1,4 +1,7 @@
 //! Tells from the steps of a move which move it is, so that links and files need not store that.
+//!
+//! A *big* move does a whole job, such as an election, and delivers the messages for it. A *small* move is a single step,
+//! whose messages then wait. A fault, *Deliver all* and the return to moves by hand are neither.
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
@@ -49,11 +52,10 @@ impl Made<'_> {
         if commands().any(|command| *command == let_it_run()) {
             return Made::LetRun;
         }
-        // A large move, such as a whole election, also decides which messages arrive.
-        let is_large = commands().any(controls_delivery);
         let main = commands().find(|command| is_main(command)).unwrap_or(&steps[0].1);
         match main {
-            Command::Timeout { node } if is_large => Made::Elect(*node),
+            // A whole election, unlike a mere timeout, also decides which messages arrive.
+            Command::Timeout { node } if commands().any(controls_delivery) => Made::Elect(*node),
             // A heartbeat ends with its `Timeout`. An election timeout has one more command, to tell them apart.
             Command::Timeout { node } if commands().next_back() == Some(main) => Made::Heartbeat(*node),
             Command::Timeout { node } => Made::TimeOut(*node),
@@ -81,12 +83,12 @@ impl Made<'_> {
         }
     }
 
-    /// Whether it sends and delivers messages by itself. A fault is neither big nor small, and nor is *Deliver all*.
+    /// Whether it sends and delivers messages by itself.
     pub fn is_big(self) -> bool {
         matches!(self, Made::Elect(_) | Made::Append(_) | Made::Copy { .. } | Made::LetRun)
     }
 
-    /// Whether it is about one timer or one message.
+    /// Whether it is about one timer, one request or one message.
     pub fn is_small(self) -> bool {
         use Made::{Ask, Deliver, Duplicate, Heartbeat, Lose, TimeOut};
         matches!(self, TimeOut(_) | Heartbeat(_) | Ask(_) | Deliver(_) | Lose(_) | Duplicate(_))

@@ -4,8 +4,24 @@
 //! a node that joins takes the branch of its cluster. The branch is a part of the name in every frame and request, so
 //! nodes on different branches refuse each other at any address.
 //!
-//! So the nodes of one cluster can end up on several branches. They notice that because they [`agree`] on who the voters
-//! are, which a copy and its original never do. Then the weaker branch joins the stronger one.
+//! The nodes of one cluster can end up on several branches too, for example if their lists spell an address in two ways.
+//! [`follows`] brings them together again.
+//!
+//! # Why a copy does not join its original
+//! The two have the same name, identity and node ids. What differs is which process each id stands for: every process
+//! has a random boot id, and reports the boot ids that it has reached. [`follows`] has three cases:
+//!
+//! 1. An empty node has no log, so it is not a copy of anything.
+//! 2. A node [`returns`] to its former branch only if it has had no leader since it left, so its log has not diverged,
+//!    and only if it uses the peer's addresses for all other nodes. A copy uses the addresses of the other copies.
+//! 3. Otherwise, the node must run at its own listed address, and [`agree`] with the peer on each voter. A copy and its
+//!    original disagree at least on the copied node: they reach different processes, or use different addresses.
+//!
+//! For example, a cluster runs at `a, b, c`, and copies of its first two nodes start with the list `x, y, c`. They reach
+//! the original node-2, for which node-0 is the process at `a`, not the one at `x`. So the copies stay on their branch.
+//!
+//! A copy that takes the place of its stopped original, with the same `--peers`, cannot be told from it. This limit is in
+//! `docs/node-reference.md`.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -90,7 +90,7 @@ fn is_still(world: &World) -> bool {
     !world.flights().any(|flight| flies_in_move(world, flight))
 }
 
-/// Whether a message of a run by hand is seen to fly. A large move loses all that does not belong to it, which would
+/// Whether a message of a run by hand is seen to fly. A big move loses all that does not belong to it, which would
 /// distract from it.
 pub(super) fn flies_in_move(world: &World, flight: &Flight) -> bool {
     !flight.held() && flight.lost.is_none_or(|(_, why)| why == DropReason::Cut && world.waits())

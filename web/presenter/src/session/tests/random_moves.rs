@@ -1,4 +1,4 @@
-//! In random lists of small and large moves, each has its effect and no other, and the lines that the page shows after
+//! In random lists of small and big moves, each has its effect and no other, and the lines that the page shows after
 //! a delivery are those of Figure 2. The reading of Figure 2 here uses neither the core's code nor its facts.
 
 mod free_runs;
