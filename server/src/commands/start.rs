@@ -28,6 +28,8 @@ use crate::{FAILED, OutputFormat, runtime};
 /// The command starts only the nodes that do not run yet, so it is safe to run it twice, and it restarts nodes that
 /// were killed. If a node cannot start, because of a damaged disk or a port in use, the command reports it and goes on
 /// without it, as long as the other nodes are a majority.
+///
+/// The command needs some free disk space, to note the processes that it starts.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:

@@ -157,6 +157,19 @@ fn one_restarted_survivor_gives_a_new_cluster_with_all_its_writes() {
 }
 
 #[test]
+fn the_survivor_need_not_be_the_first_node() {
+    let [recover, start, _] =
+        job_from_survivor().map(|command| command.replace("node-0", "node-2").replace(A, C));
+    let mut site = Site::with_cluster("");
+    site.until(C, "a log", |status| status.ready && status.last_index > 0);
+    MACHINES.iter().for_each(|machine| site.nodes.kill(machine));
+
+    site.done(C, &recover);
+    site.start(C, &start);
+    site.until(C, "a cluster of one", |status| status.ready && status.voters == ["node-2"]);
+}
+
+#[test]
 fn the_history_of_a_contradicted_node_can_be_compared_and_kept() {
     let [of_node, of_cluster] = manual::job("Contradicted entries");
     let [recover, start, _] = job_from_survivor();

@@ -106,7 +106,9 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
     let names = run.names();
     let wipes: Vec<&Event> =
         all.iter().map(|line| line.event).filter(|event| matches!(event.kind, EventKind::Wipe)).collect();
-    let listed = all[first..end].iter().map(|line| story_line(line, screen.run, &wipes, run.loss_in(line.event), &names, past_count));
+    let listed = all[first..end]
+        .iter()
+        .map(|line| story_line(line, screen.run, &wipes, run.loss_in(line.event), &names, past_count));
     let mut view = StoryView {
         lines: listed.collect(),
         has_earlier: first > 0 || !is_whole,
@@ -125,7 +127,14 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
     view
 }
 
-fn story_line(line: &Line, kind: RunKind, wipes: &[&Event], loss: Option<Loss>, names: &Names, past_count: u64) -> StoryLine {
+fn story_line(
+    line: &Line,
+    kind: RunKind,
+    wipes: &[&Event],
+    loss: Option<Loss>,
+    names: &Names,
+    past_count: u64,
+) -> StoryLine {
     let event = line.event;
     let wiped: Vec<_> =
         wipes.iter().filter(|wipe| wipe.seq < event.seq).filter_map(|wipe| wipe.node).collect();

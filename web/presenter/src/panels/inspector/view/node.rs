@@ -227,13 +227,7 @@ fn why_leadership_ended(past: Past, LostLeadership { leader, term, event }: Lost
 fn explained_by(question: String, past: Past, event: &Event) -> Why {
     let mut moments = fault_lines(past, event);
     moments.push(moment(event));
-    Why {
-        question,
-        moments,
-        rule: event::rule(past, event),
-        event: Some(event.seq),
-        ..Why::default()
-    }
+    Why { question, moments, rule: event::rule(past, event), event: Some(event.seq), ..Why::default() }
 }
 
 /// Explains what keeps a running follower from asking for votes. If it has stepped down, that is the answer's event.
