@@ -11,6 +11,7 @@ use mini_raft_cli::duration;
 use mini_raft_cli::shell::shell_word;
 use mini_raft_node::client::view::{ClusterView, NodeAnswer, nodes_at};
 use mini_raft_node::client::{CallFailure, ClusterClient, Http, NodeUrl, ReportedPeer};
+use tokio::time::{Instant, timeout_at};
 
 use crate::access::Access;
 use crate::output::waits;
@@ -18,8 +19,11 @@ use crate::output::waits;
 pub(crate) use mini_raft_harness::cluster::manifest::USUAL_DIR as DIR;
 use mini_raft_harness::cluster::manifest::{Manifest, ManifestNode};
 
-/// Timeout for the status of one node.
-pub(crate) const STATUS_MAX: Duration = Duration::from_secs(1);
+/// Timeout for the status of a node on this machine.
+const LOCAL_STATUS_MAX: Duration = Duration::from_secs(1);
+/// Timeout for the status of a node that may be far away. The connection, TLS and the request each take a round trip,
+/// for which a client allows a second.
+const DISTANT_STATUS_MAX: Duration = Duration::from_secs(3);
 
 /// A cluster on this machine or elsewhere.
 #[derive(Clone, Debug)]
@@ -162,17 +166,54 @@ impl ClusterTarget {
         Ok(client.avoiding(self.taken_urls()).reporting_waits(waits::note))
     }
 
+    /// How long a node may take to send its status before it counts as unreachable.
+    pub(crate) fn status_timeout(&self) -> Duration {
+        if self.url.is_empty() { LOCAL_STATUS_MAX } else { DISTANT_STATUS_MAX }
+    }
+
     /// All nodes: those in the directory, or those that a node at a given URL knows.
-    pub(crate) async fn nodes(&self, http: &Http) -> anyhow::Result<Vec<ReportedPeer>> {
+    pub(crate) async fn nodes(&self, http: &Http, within: Duration) -> anyhow::Result<Vec<ReportedPeer>> {
         if self.url.is_empty() {
             return Ok(self.manifest()?.urls());
         }
-        Ok(nodes_at(http, &self.url, STATUS_MAX).await.map_err(CallFailure::Unavailable)?)
+        Ok(nodes_at(http, &self.url, within).await.map_err(CallFailure::Unavailable)?)
     }
 
     /// Asks all nodes for their status.
     pub(crate) async fn view(&self, http: &Http) -> anyhow::Result<ClusterView> {
-        Ok(self.view_of(http, &self.nodes(http).await?, STATUS_MAX).await)
+        self.view_within(http, self.status_timeout()).await
+    }
+
+    async fn view_within(&self, http: &Http, within: Duration) -> anyhow::Result<ClusterView> {
+        Ok(self.view_of(http, &self.nodes(http, within).await?, within).await)
+    }
+
+    /// Asks all nodes for their status, and lets `find` take from the answers what a command with `--timeout` needs.
+    ///
+    /// The first wait is short, so that a node that hangs delays the command little. If the answers that came in that
+    /// time are not enough, the nodes may be far away, so they are asked again with twice the time.
+    pub(crate) async fn find<T>(
+        &self,
+        http: &Http,
+        timeout: Duration,
+        find: impl Fn(&ClusterView) -> anyhow::Result<T>,
+    ) -> anyhow::Result<T> {
+        let deadline = Instant::now() + timeout;
+        let why = format!("not all nodes of the {} answered within {} ms", self.name(), timeout.as_millis());
+        let mut failure = CallFailure::Unavailable(why).into();
+        let mut within = LOCAL_STATUS_MAX;
+        loop {
+            let began = Instant::now();
+            let Ok(view) = timeout_at(deadline, self.view_within(http, within)).await else {
+                return Err(failure);
+            };
+            match view.and_then(|view| find(&view)) {
+                Err(error) if error.is::<CallFailure>() && began.elapsed() >= within => failure = error,
+                result => return result,
+            }
+            waits::note(&format!("waiting for the status of the nodes: {failure}"));
+            within *= 2;
+        }
     }
 
     /// Like `view`, for nodes that were found before.
@@ -205,8 +246,7 @@ impl ClusterTarget {
     }
 
     /// The URL of the node with this name, unless another node or program runs there.
-    pub(crate) async fn url_of(&self, http: &Http, id: &str) -> anyhow::Result<NodeUrl> {
-        let view = self.view(http).await?;
+    pub(crate) fn url_of(&self, view: &ClusterView, id: &str) -> anyhow::Result<NodeUrl> {
         let Some(NodeAnswer { node, status }) = view.node(id).cloned() else {
             let known: Vec<&str> = view.nodes.iter().map(|answer| answer.node.id.as_str()).collect();
             bail!("there is no node {id} in the {}, only {}", self.name(), known.join(", "));

@@ -92,6 +92,11 @@ pub fn tell(error: &str, code: u8) {
 /// returns these as errors, too.
 pub fn tell_of_command_line(error: &clap::Error) -> u8 {
     if !error.use_stderr() {
+        if let Some(word) = mistaken_for_help(std::env::args_os().skip(1)) {
+            let tip = format!("tip: to pass it as a value, use '-- {word}'");
+            tell(&format!("unexpected argument '{word}' found\n\n  {tip}"), exit::BAD_INPUT);
+            return exit::BAD_INPUT;
+        }
         let _ = error.print();
         return 0;
     }
@@ -106,6 +111,17 @@ pub fn tell_of_command_line(error: &clap::Error) -> u8 {
         let _ = pipe::to_stderr(&shown);
     }
     exit::BAD_INPUT
+}
+
+/// The argument that has made clap print the help or the version, although nobody asked for it. Clap reads `-hello` as
+/// `-h -e -l -l -o`, and stops at the first flag. The command would then do nothing, and report success.
+fn mistaken_for_help(arguments: impl Iterator<Item = OsString>) -> Option<String> {
+    let own = arguments.take_while(|argument| argument != "--");
+    let own: Vec<String> = own.map(|argument| argument.to_string_lossy().into_owned()).collect();
+    if own.iter().any(|argument| ["-h", "--help", "-V", "--version"].contains(&argument.as_str())) {
+        return None;
+    }
+    own.into_iter().find(|argument| argument.starts_with("-h") || argument.starts_with("-V"))
 }
 
 /// Whether errors must be JSON. This reads the arguments itself, because clap returns none if

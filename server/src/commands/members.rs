@@ -4,8 +4,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use mini_raft_cli::duration;
-use mini_raft_node::client::CallFailure;
 use mini_raft_node::client::admin::{Members, MembersChange};
+use mini_raft_node::client::view::ClusterView;
+use mini_raft_node::client::{CallFailure, NodeUrl};
 use serde_json::json;
 
 use crate::output::pipe;
@@ -99,7 +100,8 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let change =
         MembersChange { add: args.add.clone(), remove: args.remove.clone(), learners: args.learner.clone() };
     if change == MembersChange::default() {
-        let (voters, learners) = runtime::block_on(current_members(&args.target))?;
+        let find = |view: &ClusterView| current_members(view, &args.target);
+        let (voters, learners) = runtime::block_on(args.target.find(client.http(), args.timeout, find))?;
         return print_members(args.format, &voters, &learners, None);
     }
     let Members { voters, learners, index } =
@@ -120,15 +122,9 @@ pub(crate) fn transfer(args: &TransferArgs) -> anyhow::Result<ExitCode> {
 pub(crate) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
     let client = args.asked.client()?;
     let (id, snapshot) = runtime::block_on(async {
-        let id = match &args.node {
-            Some(id) => id.clone(),
-            None => {
-                let view = args.asked.target.view(client.http()).await?;
-                let nobody = || CallFailure::Unavailable("there is no leader now: name the node".to_owned());
-                view.leader().ok_or_else(nobody)?.id.clone()
-            }
-        };
-        let url = args.asked.target.url_of(client.http(), &id).await?;
+        let target = &args.asked.target;
+        let find = |view: &ClusterView| node_for_snapshot(view, target, args.node.as_deref());
+        let (id, url) = target.find(client.http(), client.timeout(), find).await?;
         Ok((id, client.snapshot(&url).await?))
     })?;
     exit::print_done(&match args.format {
@@ -147,9 +143,19 @@ pub(crate) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// The id and the URL of the node that the user has named, or else of the leader.
+fn node_for_snapshot(
+    view: &ClusterView,
+    target: &ClusterTarget,
+    named: Option<&str>,
+) -> anyhow::Result<(String, NodeUrl)> {
+    let nobody = || CallFailure::Unavailable("there is no leader now: name the node".to_owned());
+    let id = named.or(view.leader().map(|leader| leader.id.as_str())).ok_or_else(nobody)?;
+    Ok((id.to_owned(), target.url_of(view, id)?))
+}
+
 /// The voters and the learners, as the leader sees them; without a leader, as the node with the longest log does.
-async fn current_members(target: &ClusterTarget) -> anyhow::Result<(Vec<String>, Vec<String>)> {
-    let view = target.view(&target.http()?).await?;
+fn current_members(view: &ClusterView, target: &ClusterTarget) -> anyhow::Result<(Vec<String>, Vec<String>)> {
     match view.best_informed() {
         Some(status) => {
             if !status.is_leader() {

@@ -20,7 +20,7 @@ use crate::interrupt::{self, INTERRUPTED, interrupted};
 use crate::output::file::{Content, OutputFile};
 use crate::output::text::{counted, harmless, json_line};
 use crate::output::{pipe, progress, waits};
-use crate::target::{ClusterTarget, STATUS_MAX};
+use crate::target::ClusterTarget;
 use crate::{OutputFormat, runtime};
 
 /// Record what happens on all nodes of a cluster.
@@ -124,7 +124,7 @@ async fn record(args: &Args) -> anyhow::Result<FinishedRecording> {
     };
     let explain_wait = async {
         tokio::time::sleep(SILENT_WAIT_MAX).await;
-        note_silent_nodes(&http, &nodes, &count, &bar).await;
+        note_silent_nodes(&http, &nodes, args.target.status_timeout(), &count, &bar).await;
         std::future::pending().await
     };
     let ended = async {
@@ -159,12 +159,18 @@ async fn show_progress(bar: &ProgressBar, count: &Count, all: u64) -> anyhow::Re
 }
 
 /// If some nodes send no events yet, asks all for their status, and prints the errors.
-async fn note_silent_nodes(http: &Http, nodes: &[ReportedPeer], count: &Count, bar: &ProgressBar) {
+async fn note_silent_nodes(
+    http: &Http,
+    nodes: &[ReportedPeer],
+    within: Duration,
+    count: &Count,
+    bar: &ProgressBar,
+) {
     let all = nodes.len() as u64;
     if count.nodes.load(Ordering::Relaxed) >= all {
         return;
     }
-    let view = ClusterView::of(http, nodes, STATUS_MAX).await;
+    let view = ClusterView::of(http, nodes, within).await;
     let sending = count.nodes.load(Ordering::Relaxed);
     let mut parts = vec![format!("only {sending} of {all} nodes send events so far")];
     parts.extend(view.nodes.into_iter().filter_map(|answer| answer.status.err()));

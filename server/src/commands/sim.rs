@@ -1,5 +1,7 @@
 //! `mini-raft sim`: runs a scenario, traces it, and says whether what it expects came true.
 
+mod moved_end;
+
 use std::io::{BufWriter, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -15,6 +17,7 @@ use mini_raft_core::sim::event::Violation;
 use mini_raft_core::text::escaped_json;
 use mini_raft_core::time::Micros;
 use mini_raft_core::trace::{Summary, TraceWriter};
+use moved_end::MovedEnd;
 
 use crate::output::file::{Content, OutputFile};
 use crate::output::pipe;
@@ -49,7 +52,8 @@ pub(crate) struct Args {
     #[arg(long, value_name = "N", value_parser = seed, allow_negative_numbers = true)]
     seed: Option<u64>,
 
-    /// End the run at this simulated millisecond; later steps and expectations are left out.
+    /// End the run at this simulated millisecond; later steps and expectations are left out. If that is before the
+    /// scenario's own end, so are the expectations without a time.
     #[arg(long, value_name = "N", value_parser = until, allow_negative_numbers = true)]
     until_ms: Option<Micros>,
 
@@ -87,9 +91,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     if let Some(seed) = args.seed {
         scenario.setup.seed = seed;
     }
-    if let Some(until) = args.until_ms {
-        end_scenario_at(&mut scenario, until)?;
-    }
+    let moved_end = args.until_ms.map(|until| end_scenario_at(&mut scenario, until)).transpose()?;
     // If another program reads a trace or a log from standard output, the report must go to standard error.
     let stdout_is_taken = [&args.trace, &args.messages].iter().any(|file| file.as_deref() == Some("-"));
     // An output must not overwrite the scenario or the other output.
@@ -100,7 +102,10 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let mut trace = Destination::open("trace", args.trace.as_deref(), &in_use)?;
     in_use.extend(args.trace.as_ref().map(PathBuf::from));
     let mut messages = Destination::open("message log", args.messages.as_deref(), &in_use)?;
-    let (report, summary) = simulate(&scenario, &mut trace, &mut messages)?;
+    let (mut report, summary) = simulate(&scenario, &mut trace, &mut messages)?;
+    if let Some(end) = moved_end {
+        end.correct(&mut report);
+    }
     // Both are finished, and the run is reported, even if the first has failed.
     let saved = trace.finish().and(messages.finish());
     let text = match args.format {
@@ -120,18 +125,18 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
 }
 
 /// Applies `--until-ms`, and says what that leaves out, so that nobody thinks that a skipped expectation was met.
-fn end_scenario_at(scenario: &mut Scenario, until: Micros) -> anyhow::Result<()> {
-    let (steps, expectations) = scenario.end_at(until);
-    if steps + expectations > 0 {
+fn end_scenario_at(scenario: &mut Scenario, until: Micros) -> anyhow::Result<MovedEnd> {
+    let end = MovedEnd::apply(scenario, until);
+    if end.steps_left_out + end.expectations_left_out > 0 {
         let note = format!(
             "left out, because the run ends at {}: {} and {}",
             seconds(until),
-            counted(steps as u64, "step", "steps"),
-            counted(expectations as u64, "expectation", "expectations"),
+            counted(end.steps_left_out as u64, "step", "steps"),
+            counted(end.expectations_left_out as u64, "expectation", "expectations"),
         );
         pipe::to_stderr(&labelled("note: ", &note, width_of_stderr()))?;
     }
-    Ok(())
+    Ok(end)
 }
 
 fn seed(text: &str) -> anyhow::Result<u64> {

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::output::pipe;
 use crate::output::text::{Style, json_text, width_of_stdout};
-use crate::target::{ClusterTarget, STATUS_MAX};
+use crate::target::ClusterTarget;
 use crate::{FAILED, OutputFormat, runtime};
 
 /// Show the state of every node of a cluster.
@@ -44,7 +44,7 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let view = runtime::block_on(async {
         let http = args.target.http()?;
-        Ok(args.target.view(&http).await?.checked(&http, STATUS_MAX).await)
+        Ok(args.target.view(&http).await?.checked(&http, args.target.status_timeout()).await)
     })?;
     for stranger in view.strangers() {
         let url = &stranger.node.url;

@@ -19,6 +19,7 @@ use tokio::time::Instant;
 use super::App;
 use super::kv::ROUTE_OF_A_KEY;
 use super::metrics_format::MetricsFormat;
+use super::status::is_ready;
 use crate::node::{ActorStatus, NodeFailure};
 use crate::settings::NodeTls;
 use crate::wire::Rejected;
@@ -130,13 +131,17 @@ pub(super) async fn metrics(State(app): State<App>, headers: HeaderMap) -> Respo
     raft.register("uptime_seconds", "Since the process started", gauge(app.uptime().as_secs()));
     match app.node.status().await {
         Ok(status) => {
-            add_alarms(raft, status.leader.is_some(), status.disk_full);
+            let has_leader = status.leader.is_some();
+            add_alarms(
+                raft,
+                Alarms { is_ready: is_ready(&app, &status), has_leader, is_disk_full: status.disk_full },
+            );
             add_activity(raft, Some(&status));
             add_state(raft, &status);
         }
         Err(failure) => {
             let has_leader = failure == NodeFailure::Overloaded && app.node.leadership().1.is_some();
-            add_alarms(raft, has_leader, app.gauge.is_full());
+            add_alarms(raft, Alarms { is_ready: false, has_leader, is_disk_full: app.gauge.is_full() });
             // For an actor that runs but does not answer, zeros would look like a restart.
             if matches!(failure, NodeFailure::Starting | NodeFailure::Loading(_)) {
                 add_activity(raft, None);
@@ -150,7 +155,7 @@ pub(super) async fn metrics(State(app): State<App>, headers: HeaderMap) -> Respo
 pub(super) fn before_joining(tls: Option<&NodeTls>, headers: &HeaderMap) -> Response {
     let mut registry = registry_of(&RequestMetrics::default(), &RejectedFrames::default(), (0, 0), tls);
     let raft = registry.sub_registry_with_prefix("raft");
-    add_alarms(raft, false, false);
+    add_alarms(raft, Alarms { is_ready: false, has_leader: false, is_disk_full: false });
     add_activity(raft, None);
     response_of(&registry, headers)
 }
@@ -182,8 +187,15 @@ fn registry_of(
     registry
 }
 
-/// These always exist, because no alert fires on a metric that is absent.
-fn add_alarms(raft: &mut Registry, has_leader: bool, is_disk_full: bool) {
+/// The gauges that always exist, because no alert fires on a metric that is absent.
+struct Alarms {
+    is_ready: bool,
+    has_leader: bool,
+    is_disk_full: bool,
+}
+
+fn add_alarms(raft: &mut Registry, Alarms { is_ready, has_leader, is_disk_full }: Alarms) {
+    raft.register("ready", "1 while /readyz answers 200", gauge(is_ready.into()));
     raft.register("has_leader", "1 if it knows a leader", gauge(has_leader.into()));
     raft.register("disk_full", "1 while a write waits for room", gauge(is_disk_full.into()));
 }

@@ -108,8 +108,13 @@ async fn current_status(app: &App, uri: &Uri) -> Result<ActorStatus, Problem> {
     match app.node.status().await {
         Err(NodeFailure::Loading(loading)) => Ok(ActorStatus::while_loading(app.id(), loading)),
         Err(failure) => Err(app.problem(failure, uri)),
-        Ok(status) => Ok(ActorStatus { ready: status.ready && expired_certificate(app).is_none(), ..status }),
+        Ok(status) => Ok(ActorStatus { ready: is_ready(app, &status), ..status }),
     }
+}
+
+/// What `/readyz` says of a node whose actor reports this status.
+pub(super) fn is_ready(app: &App, status: &ActorStatus) -> bool {
+    status.ready && expired_certificate(app).is_none()
 }
 
 /// An expired authority does not count here: clients may have a newer certificate of it.

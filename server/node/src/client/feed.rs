@@ -12,8 +12,8 @@ use super::http::{Http, NOBODY_THERE, NoResponse};
 use super::request::{ApiRequest, percent_encoded};
 use super::url::NodeUrl;
 
-/// Timeout for the beginning of a node's answer.
-const BEGIN_MAX: Duration = Duration::from_secs(2);
+/// Timeout for the beginning of a node's answer: three round trips of up to a second, with the connection and TLS.
+const BEGIN_MAX: Duration = Duration::from_secs(3);
 /// Maximum time without data. A running node sends something more often, so after this time its machine or the
 /// network must have failed.
 const QUIET_MAX: Duration = Duration::from_secs(30);

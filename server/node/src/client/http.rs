@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::error::Error;
+use std::future::pending;
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -11,9 +12,10 @@ use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::Incoming;
 use hyper::header::HeaderName;
 use hyper::{HeaderMap, Method, Response, StatusCode};
-use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::client::legacy::connect::{CaptureConnection, HttpConnector, capture_connection};
 use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::{TokioExecutor, TokioTimer};
+use tokio::time::{Instant, timeout};
 
 use super::request::ApiRequest;
 use super::status::NodeStatus;
@@ -190,35 +192,71 @@ impl Http {
         request: &ApiRequest,
         within: Duration,
     ) -> Result<Reply, NoResponse> {
-        match tokio::time::timeout(within, self.exchange_unbounded(node, request)).await {
-            Ok(answer) => answer,
-            Err(_) => {
-                Err(NoResponse::MaybeSent(format!("{node} did not answer within {} ms", within.as_millis())))
-            }
+        self.exchange_until(node, request, within, pending()).await
+    }
+
+    /// Like [`exchange`](Self::exchange), but also stops waiting when `give_up` completes.
+    pub(super) async fn exchange_until(
+        &self,
+        node: &NodeUrl,
+        request: &ApiRequest,
+        within: Duration,
+        give_up: impl Future<Output = ()>,
+    ) -> Result<Reply, NoResponse> {
+        let began = Instant::now();
+        let mut connection = None;
+        let waited = tokio::select! {
+            biased;
+            answer = timeout(within, self.exchange_unbounded(node, request, &mut connection)) => match answer {
+                Ok(answer) => return answer,
+                Err(_) => within.as_millis(),
+            },
+            () = give_up => began.elapsed().as_millis(),
+        };
+        // The request has been dropped, so a connection that opens later does not send it.
+        if connection.is_some_and(|connection| connection.connection_metadata().is_some()) {
+            Err(NoResponse::MaybeSent(format!("{node} did not answer within {waited} ms")))
+        } else {
+            Err(NoResponse::NotSent(format!("cannot connect to {node} within {waited} ms")))
         }
     }
 
-    async fn exchange_unbounded(&self, node: &NodeUrl, request: &ApiRequest) -> Result<Reply, NoResponse> {
-        let (head, body) = self.send(node, request).await?.into_parts();
+    async fn exchange_unbounded(
+        &self,
+        node: &NodeUrl,
+        request: &ApiRequest,
+        connection: &mut Option<CaptureConnection>,
+    ) -> Result<Reply, NoResponse> {
+        let (head, body) = self.send_observed(node, request, connection).await?.into_parts();
         match Limited::new(body, BODY_BYTES_MAX).collect().await {
             Ok(body) => Ok(Reply { status: head.status, headers: head.headers, body: body.to_bytes() }),
             Err(error) => Err(NoResponse::MaybeSent(format!("the answer of {node} broke off: {error}"))),
         }
     }
 
-    /// Sends the request with this client's token, and waits for the head of the answer. All
-    /// requests use this function.
-    ///
-    /// A relay may die while the node behind it runs. A request that changes nothing then tries the other relays.
+    /// Sends the request with this client's token, and waits for the head of the answer.
     pub(super) async fn send(
         &self,
         node: &NodeUrl,
         request: &ApiRequest,
     ) -> Result<Response<Incoming>, NoResponse> {
-        let answer = self.send_once(node, request).await;
+        self.send_observed(node, request, &mut None).await
+    }
+
+    /// Like [`send`](Self::send). `connection` tells a caller who stops waiting whether the request has got a
+    /// connection. All requests use this function.
+    ///
+    /// A relay may die while the node behind it runs. A request that changes nothing then tries the other relays.
+    async fn send_observed(
+        &self,
+        node: &NodeUrl,
+        request: &ApiRequest,
+        connection: &mut Option<CaptureConnection>,
+    ) -> Result<Response<Incoming>, NoResponse> {
+        let answer = self.send_once(node, request, connection).await;
         if answer.is_err() && request.method == Method::GET {
             for detour in self.detours(node) {
-                if let Ok(response) = self.send_once(&detour, request).await {
+                if let Ok(response) = self.send_once(&detour, request, connection).await {
                     return Ok(response);
                 }
             }
@@ -230,6 +268,7 @@ impl Http {
         &self,
         node: &NodeUrl,
         request: &ApiRequest,
+        connection: &mut Option<CaptureConnection>,
     ) -> Result<Response<Incoming>, NoResponse> {
         let mut message = hyper::Request::builder()
             .method(request.method.clone())
@@ -248,6 +287,7 @@ impl Http {
         if let Some(token) = &self.token {
             token.add_header(message.headers_mut());
         }
+        *connection = Some(capture_connection(&mut message));
         let response = self.inner.request(message).await.map_err(|error| no_response(node, &error))?;
         // An `https://` URL counts as a proxy's until a node has answered that it is its own.
         if node.is_tls()

@@ -1,5 +1,6 @@
 //! Retries: which node a client asks next, and whether it may send the request again.
 
+use std::future::pending;
 use std::pin::pin;
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -28,6 +29,8 @@ const PAUSE_MIN: Duration = Duration::from_millis(10);
 const PAUSE_MAX: Duration = Duration::from_millis(150);
 /// Timeout for the check whether a node responds, which precedes every request that may be sent only once.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+/// A distant node looks like one that hangs. So that timeout doubles whenever a node has missed it, up to this.
+const PROBE_TIMEOUT_MAX: Duration = Duration::from_secs(4);
 /// After `timeout / PROBE_AFTER_DIVISOR` without an answer, the client repeatedly asks the node for its status. It
 /// keeps waiting while the node sends its status: a large value takes time, and sending it again would only add to
 /// the load of a busy node.
@@ -99,6 +102,8 @@ struct Attempts {
     /// Redirects since the last node that was asked in the order of the nodes.
     redirects: u32,
     pauses: u32,
+    /// How long the next check whether a node responds may take.
+    probe_timeout: Duration,
     /// The nodes that were asked in this round, in which each node gets one turn. `None` until a node has hung: until
     /// then, the client simply asks the nodes in their order.
     round: Option<Vec<NodeUrl>>,
@@ -128,11 +133,15 @@ impl ClusterClient {
             let node = self.nodes[self.at].clone();
             let attempt_began = Instant::now();
             let awaited = || attempts.node_errors.awaited(&node, self.nodes.len());
-            let answer = wait.during(pin!(self.attempt(&node, request, left)), awaited).await;
+            let attempt = self.attempt(&node, request, left, attempts.probe_timeout);
+            let answer = wait.during(pin!(attempt), awaited).await;
             let has_answered = answer.is_ok();
             let has_hung = !has_answered && attempt_began.elapsed() >= PAUSE_MAX;
             if has_hung && attempts.round.is_none() {
                 attempts.round = Some(Vec::new());
+            }
+            if !has_answered && attempt_began.elapsed() >= attempts.probe_timeout {
+                attempts.probe_timeout = PROBE_TIMEOUT_MAX.min(attempts.probe_timeout * 2);
             }
             if let Some(asked) = &mut attempts.round {
                 asked.push(node.clone());
@@ -241,7 +250,7 @@ impl ClusterClient {
             if within < PROBE_TIMEOUT.min(self.timeout / PROBE_TIMEOUT_DIVISOR) {
                 return None;
             }
-            let within = within.min(PROBE_TIMEOUT);
+            let within = within.min(attempts.probe_timeout);
             let mut probes = FuturesUnordered::new();
             for (at, node) in self.nodes.iter().enumerate() {
                 if !asked.contains(node) {
@@ -315,10 +324,11 @@ impl ClusterClient {
         node: &NodeUrl,
         request: &ApiRequest,
         within: Duration,
+        probe_timeout: Duration,
     ) -> Result<Reply, NoResponse> {
         let began = Instant::now();
         if request.repeat == Repeat::IfNotApplied {
-            match self.probe(node, within.min(PROBE_TIMEOUT)).await {
+            match self.probe(node, within.min(probe_timeout)).await {
                 Ok(()) => {}
                 // Only the probe may have arrived, not the request.
                 Err(NoResponse::MaybeSent(why)) => return Err(NoResponse::NotSent(why)),
@@ -337,14 +347,10 @@ impl ClusterClient {
             request = request.not_forwarded();
         }
         let loading = OnceLock::new();
-        let answer = tokio::select! {
-            biased;
-            answer = self.http.exchange(node, &request, within) => answer,
-            () = self.until_unresponsive(node, &loading), if may_be_sent_again => {
-                let after = began.elapsed().as_millis();
-                Err(NoResponse::MaybeSent(format!("{node} did not answer within {after} ms")))
-            }
+        let give_up = async {
+            if may_be_sent_again { self.until_unresponsive(node, &loading).await } else { pending().await }
         };
+        let answer = self.http.exchange_until(node, &request, within, give_up).await;
         match (answer, loading.get()) {
             (Err(NoResponse::MaybeSent(why)), Some(loading)) => {
                 Err(NoResponse::MaybeSent(format!("{why}: it is {loading}")))
@@ -388,6 +394,7 @@ impl Attempts {
             doubt_since: None,
             redirects: 0,
             pauses: 0,
+            probe_timeout: PROBE_TIMEOUT,
             round: None,
         }
     }
@@ -553,7 +560,7 @@ impl Attempts {
         repeat: Repeat,
         was_short: bool,
     ) -> AfterAttempt {
-        let had_no_time = was_short && matches!(silence, NoResponse::MaybeSent(_));
+        let had_no_time = was_short && matches!(silence, NoResponse::MaybeSent(_) | NoResponse::NotSent(_));
         let keeps_earlier_answer = had_no_time && self.node_errors.has_answered(node);
         if !keeps_earlier_answer {
             self.node_errors.silent(node, silence.why().to_owned());

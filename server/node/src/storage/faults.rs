@@ -206,6 +206,10 @@ impl Files for FaultyFiles {
         self.files.reader(name)
     }
 
+    fn drop_from_cache(&self, name: &str) -> io::Result<()> {
+        self.files.drop_from_cache(name)
+    }
+
     fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>> {
         self.faults.apply_faults(FileOperation::Create, name)?;
         Ok(self.handle(self.files.create(name)?, name))

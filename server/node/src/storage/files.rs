@@ -26,6 +26,11 @@ pub trait Files: Send + Sync {
     fn reader(&self, name: &str) -> io::Result<Option<(u64, Box<dyn FileReader>)>> {
         Ok(self.read(name)?.map(|bytes| (bytes.len() as u64, Box::new(Cursor::new(bytes)) as _)))
     }
+    /// Makes the next read of a synced file come from the disk, and not from the system's cache, if the system allows
+    /// that.
+    fn drop_from_cache(&self, _name: &str) -> io::Result<()> {
+        Ok(())
+    }
     /// Opens a file for writing. Creates the file, or empties an existing one.
     fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>>;
     /// Opens an existing file for writing, and keeps its content.
@@ -134,6 +139,10 @@ impl Files for RealFiles {
     fn reader(&self, name: &str) -> io::Result<Option<(u64, Box<dyn FileReader>)>> {
         let Some(file) = if_there(File::open(self.path(name)))? else { return Ok(None) };
         Ok(Some((file.metadata()?.len(), Box::new(CountingReader(file, self.bytes_read.clone())))))
+    }
+
+    fn drop_from_cache(&self, name: &str) -> io::Result<()> {
+        os::drop_from_cache(&File::open(self.path(name))?)
     }
 
     fn create(&self, name: &str) -> io::Result<Box<dyn FileHandle>> {

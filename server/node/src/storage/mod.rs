@@ -313,7 +313,8 @@ impl Storage {
     }
 
     /// Makes room on a full disk: removes the previous snapshot, and the segments that the newest one covers. Returns
-    /// whether it has removed a file. Does nothing unless the snapshot that the log names is whole on the disk.
+    /// whether it has removed a file. Does nothing unless the snapshot that the log names is whole. Only on
+    /// Linux does that check bypass the system's cache.
     ///
     /// A crash after any step is harmless, because a start needs none of these files.
     pub fn give_up_fallback(&mut self) -> Result<bool, WriteError> {
@@ -342,6 +343,9 @@ impl Storage {
     /// Reads `snapshot.json` again, and returns whether it holds the snapshot that the log names.
     fn is_newest_snapshot_whole(&self) -> bool {
         let Some(named) = self.position.snapshot else { return false };
+        // The cache still has what was written, even if the disk has damaged it since. If the system refuses, a check
+        // of the cache is better than a node that can never make room.
+        let _ = self.files.drop_from_cache(snapshot::SNAPSHOT);
         self.snapshot == Some(named)
             && read_directory::newest_snapshot(&*self.files, &self.state) == Some(named)
     }

@@ -32,7 +32,8 @@ pub(crate) struct Args {
     #[arg(value_parser = key)]
     key: String,
 
-    /// The new value. Without it, or with -, the value is read from standard input.
+    /// The new value. Without it, or with -, the value is read from standard input. Put -- before one that begins
+    /// with -.
     #[arg(allow_negative_numbers = true)]
     value: Option<String>,
 

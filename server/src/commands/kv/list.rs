@@ -1,6 +1,7 @@
 //! `mini-raft list`: the keys of a cluster with their values.
 
 use std::process::ExitCode;
+use std::time::Duration;
 
 use anyhow::Context;
 use mini_raft_node::client::ClusterClient;
@@ -60,7 +61,9 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let mut client = args.asked.client()?;
     let limit = args.limit.unwrap_or(u64::MAX);
-    let items = runtime::block_on(read(&mut client, &args.prefix, limit, args.consistency.into()))?;
+    let status_timeout = args.asked.target.status_timeout();
+    let items =
+        runtime::block_on(read(&mut client, &args.prefix, limit, args.consistency.into(), status_timeout))?;
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => as_json(&items)?,
         OutputFormat::Text => as_text(&items)?,
@@ -74,9 +77,10 @@ async fn read(
     prefix: &str,
     limit: u64,
     consistency: RequestedConsistency,
+    status_timeout: Duration,
 ) -> anyhow::Result<Vec<KeyItem>> {
     if consistency == RequestedConsistency::Stale {
-        stale::prefer_member(client).await?;
+        stale::prefer_member(client, status_timeout).await?;
     }
     let mut items: Vec<KeyItem> = Vec::new();
     let mut cursor = None;

@@ -40,7 +40,7 @@ pub(crate) struct SetArgs {
     #[arg(value_parser = key)]
     key: String,
 
-    /// The value. Without it, or with -, the value is read from standard input.
+    /// The value. Without it, or with -, the value is read from standard input. Put -- before one that begins with -.
     #[arg(allow_negative_numbers = true)]
     value: Option<String>,
 
@@ -142,7 +142,9 @@ pub(crate) fn get(args: &GetArgs) -> anyhow::Result<ExitCode> {
     let mut client = args.asked.client()?;
     let found = runtime::block_on(async {
         match args.consistency {
-            ConsistencyArg::Stale => stale::get(&mut client, &args.key).await,
+            ConsistencyArg::Stale => {
+                stale::get(&mut client, &args.key, args.asked.target.status_timeout()).await
+            }
             consistency => Ok(client.get(&args.key, consistency.into()).await?),
         }
     })?;

@@ -1,5 +1,6 @@
 //! `mini-raft restore`: writes the keys that `mini-raft list` has printed.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io::{IsTerminal, Read, stdin};
 use std::path::PathBuf;
@@ -14,6 +15,7 @@ use mini_raft_node::backup::is_backup;
 use mini_raft_node::client::kv::{KeyItem, KeyPage, WriteCondition};
 use mini_raft_node::client::{CallFailure, ClusterClient};
 use serde_json::json;
+use tokio::sync::Semaphore;
 
 use super::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
 use crate::output::text::json_text;
@@ -23,12 +25,15 @@ use crate::{OutputFormat, exit, runtime};
 
 /// Number of writes at the same time. The cluster syncs them to disk together.
 const WRITERS: usize = 16;
+/// Maximum size of the values that are on their way at the same time. They share one line, and each must arrive within
+/// the timeout. With this limit, a line on which `set` can write the largest value is enough.
+const BYTES_UNDER_WAY_MAX: usize = VALUE_BYTES_MAX as usize;
 
 /// Write the keys that `mini-raft list --format json` has printed.
 ///
-/// Existing keys get the values in the file. Keys that are not in the file stay as they are. The command writes
-/// nothing unless it can read the whole file, and it is safe to run it twice. To save a whole cluster and bring it
-/// back, use `mini-raft backup` and `mini-raft recover`.
+/// Existing keys get the values in the file. Keys that are not in the file stay as they are. If the file lists
+/// a key twice, the last value counts. The command writes nothing unless it can read the whole file, and it is safe to
+/// run it twice. To save a whole cluster and bring it back, use `mini-raft backup` and `mini-raft recover`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
 Examples:
@@ -78,8 +83,9 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Reads keys and values from the output of `mini-raft list`, or from an answer of `GET /v1/kv`.
-fn pairs_in(text: &str) -> anyhow::Result<Vec<(String, Bytes)>> {
+/// Reads keys and values from the output of `mini-raft list`, or from an answer of `GET /v1/kv`. The last value of a
+/// key replaces the earlier ones here, because concurrent writes take effect in any order.
+fn pairs_in(text: &str) -> anyhow::Result<BTreeMap<String, Bytes>> {
     let items = if text.trim_start().starts_with('{') {
         let page: KeyPage = from_json(text)?;
         ensure!(page.next_cursor.is_none(), "it is one page of several: join their items into one list");
@@ -107,16 +113,18 @@ fn checked_pair(item: KeyItem) -> anyhow::Result<(String, Bytes)> {
 }
 
 /// Writes all pairs, several at a time, and stops at the first failure.
-async fn write(client: &mut ClusterClient, pairs: Vec<(String, Bytes)>) -> anyhow::Result<()> {
+async fn write(client: &mut ClusterClient, pairs: BTreeMap<String, Bytes>) -> anyhow::Result<()> {
     // Finds the leader, so that all writers ask it directly.
     client.list("", 1, None).await?;
     let count = pairs.len() as u64;
     let bar = progress::of_keys(count);
     let pairs = Mutex::new(pairs.into_iter());
     let next = || pairs.lock().expect("no writer panics").next();
+    let room = Semaphore::new(BYTES_UNDER_WAY_MAX);
     let writers = (0..WRITERS).map(async |_| {
         let mut client = client.clone();
         while let Some((key, value)) = next() {
+            let _room = room.acquire_many(value.len() as u32).await.expect("nobody closes it");
             client.set(&key, value, &WriteCondition::Always).await.map_err(|why| (key, why))?;
             bar.inc(1);
         }
@@ -128,8 +136,8 @@ async fn write(client: &mut ClusterClient, pairs: Vec<(String, Bytes)>) -> anyho
         let done = bar.position();
         // Other keys may have been written, whatever happened to this one.
         CallFailure::Unknown(format!(
-            "at least {done} of {count} keys are written. The command stopped at the key {key:?}: {why}. Run it again \
-             to write the rest"
+            "at least {done} of {count} keys are written. The command stopped at the key {key:?}: {why}. It is safe to \
+             run it again, which writes all keys again. On a slow line, raise --timeout"
         ))
         .into()
     })
@@ -144,7 +152,10 @@ mod tests {
         let good =
             r#"[{"key":"a","value":"1","mod_index":3},{"key":"b","value_base64":"/wA=","mod_index":4}]"#;
         let pairs = pairs_in(good).expect("a backup");
-        assert_eq!(pairs, [("a".to_owned(), "1".into()), ("b".to_owned(), Bytes::from_static(&[0xff, 0]))]);
+        assert_eq!(
+            pairs,
+            [("a".to_owned(), "1".into()), ("b".to_owned(), Bytes::from_static(&[0xff, 0]))].into()
+        );
         let answer = format!(r#"{{"items":{good},"next_cursor":null}}"#);
         assert_eq!(pairs_in(&answer).expect("the last page"), pairs);
         for wrong in [
@@ -158,6 +169,12 @@ mod tests {
         ] {
             assert!(pairs_in(wrong).is_err(), "{wrong}");
         }
+    }
+
+    #[test]
+    fn only_the_last_value_of_a_key_is_written() {
+        let pairs = pairs_in(r#"[{"key":"a","value":"first"},{"key":"a","value":"last"}]"#).expect("keys");
+        assert_eq!(pairs, [("a".to_owned(), "last".into())].into());
     }
 
     #[test]

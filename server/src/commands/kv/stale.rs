@@ -1,6 +1,8 @@
 //! Chooses the node for a stale read, and says what the answer lacks, so that nobody takes the keys of a removed, emptied
 //! or restarted node for those of the cluster.
 
+use std::time::Duration;
+
 use futures_util::future::join_all;
 use mini_raft_node::client::kv::{FetchedValue, RequestedConsistency, Served};
 use mini_raft_node::client::view::status_of;
@@ -8,12 +10,15 @@ use mini_raft_node::client::{CallFailure, ClusterClient, NodeStatus};
 
 use crate::output::pipe;
 use crate::output::text::harmless;
-use crate::target::STATUS_MAX;
 
 const OUTSIDE: &str = "it has been removed from the cluster, or is not added yet";
 
-pub(super) async fn get(client: &mut ClusterClient, key: &str) -> anyhow::Result<Option<FetchedValue>> {
-    prefer_member(client).await?;
+pub(super) async fn get(
+    client: &mut ClusterClient,
+    key: &str,
+    status_timeout: Duration,
+) -> anyhow::Result<Option<FetchedValue>> {
+    prefer_member(client, status_timeout).await?;
     let found = client.get(key, RequestedConsistency::Stale).await?;
     match &found {
         Some(found) => check(client, &found.served).await?,
@@ -26,7 +31,10 @@ pub(super) async fn get(client: &mut ClusterClient, key: &str) -> anyhow::Result
 ///
 /// # Errors
 /// If no node answers.
-pub(super) async fn prefer_member(client: &mut ClusterClient) -> Result<(), CallFailure> {
+pub(super) async fn prefer_member(
+    client: &mut ClusterClient,
+    status_timeout: Duration,
+) -> Result<(), CallFailure> {
     // A user who names one node wants the keys of that node.
     if let [node] = client.nodes() {
         *client = client.pinned_to(node);
@@ -39,7 +47,7 @@ pub(super) async fn prefer_member(client: &mut ClusterClient) -> Result<(), Call
         _ => return Ok(()),
     };
     let urls = client.nodes().to_vec();
-    let within = STATUS_MAX.min(client.timeout());
+    let within = status_timeout.min(client.timeout());
     let answers = join_all(urls.iter().map(|url| status_of(client.http(), url, within))).await;
     for (url, answer) in urls.iter().zip(answers) {
         if let Ok(status) = answer

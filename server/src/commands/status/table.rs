@@ -34,7 +34,7 @@ pub(super) fn as_text(view: &ClusterView, target: &ClusterTarget, style: Style, 
         text.push_str(&wrap(&note, "", width));
     }
     if let Some(lost) = view.lost_majority() {
-        let advice = wrap(lost.advice(), "", width);
+        let advice = wrap(&lost.advice(), "", width);
         text.push_str(&advice.lines().map(|line| style.bad(line) + "\n").collect::<String>());
         // Otherwise, it does not help to start a node.
         if lost != LostMajority::Unproven {
@@ -324,14 +324,13 @@ mod tests {
         let (survivor, lost) = (|| leaderless(0, ""), |number| leaderless(number, r#","forgetful":true"#));
         let proven = text(vec![survivor(), lost(1), lost(2)], 1000);
         assert!(
-            proven.contains(LostMajority::DataLeft.advice()) && proven.matches("mini-raft ").count() == 1,
+            proven.contains(&LostMajority::DataLeft.advice()) && proven.matches("mini-raft ").count() == 1,
             "{proven}"
         );
         for nodes in [
             vec![silent(0), lost(1), lost(2)],
             vec![survivor(), lost(1)],
             vec![survivor(), lost(1), silent(2), lost(3)],
-            vec![survivor(), lost(1), leaderless(2, r#","forgetful":true,"joining":true"#)],
         ] {
             let text = text(nodes, 500);
             assert!(!text.contains("recover"), "{text}");
@@ -348,18 +347,23 @@ mod tests {
         };
         let lost = |number, last_index| leaderless(number, last_index, r#","forgetful":true"#);
         let loading = leaderless(0, 0, r#","loading":{"doing":"reading","done":3,"total":4}"#);
+        let joining = leaderless(1, 9, r#","forgetful":true,"joining":true"#);
         let joint = leaderless(0, 10, r#","outgoing":["node-0","node-3"]"#);
         for (nodes, expected) in [
             (vec![leaderless(0, 0, ""), lost(1, 0), lost(2, 0)], LostMajority::NoData),
             (vec![lost(0, 0), lost(1, 9), lost(2, 0)], LostMajority::DataLeft),
             (vec![joint, leaderless(1, 9, ""), leaderless(2, 9, ""), lost(3, 0)], LostMajority::DataLeft),
+            (vec![leaderless(0, 9, ""), joining, lost(2, 0)], LostMajority::DataLeft),
+            // Nodes that have joined later may have all data.
+            (vec![lost(0, 0), lost(1, 0), lost(2, 0)], LostMajority::Unproven),
             (vec![silent(0), lost(1, 0), lost(2, 0)], LostMajority::Unproven),
             (vec![leaderless(0, 9, ""), lost(1, 0), lost(2, 0), silent(3)], LostMajority::Unproven),
             (vec![loading, lost(1, 0), lost(2, 0)], LostMajority::Unproven),
             (vec![lost(1, 0), lost(2, 0)], LostMajority::Unproven),
         ] {
             let text = text(nodes, 1000);
-            assert!(text.contains(expected.advice()), "{expected:?}: {text}");
+            assert!(text.contains(&expected.advice()), "{expected:?}: {text}");
+            assert!(text.contains("stop all of their nodes before you mount"), "{text}");
         }
         let electing = text(vec![leaderless(0, 0, ""), leaderless(1, 0, ""), lost(2, 0)], 1000);
         assert!(!electing.contains("nobody can be elected"), "{electing}");
@@ -381,7 +385,7 @@ mod tests {
             let removed = leaderless(0, commit_index, last_index, &[0, 1, 2]);
             let nodes = vec![removed, leaderless(1, 4, 7, &[1, 2]), leaderless(2, 0, 0, &[0, 1, 2])];
             let text = text(nodes, 1000);
-            assert!(text.contains(LostMajority::DataLeft.advice()), "{text}");
+            assert!(text.contains(&LostMajority::DataLeft.advice()), "{text}");
         }
     }
 

@@ -31,7 +31,7 @@ use crate::commands::status;
 use crate::interrupt::interrupted;
 use crate::output::pipe;
 use crate::output::text::json_line;
-use crate::target::{ClusterTarget, STATUS_MAX};
+use crate::target::ClusterTarget;
 use crate::{OutputFormat, runtime};
 
 /// Width and height of a frame as text, if there is no terminal.
@@ -131,12 +131,14 @@ struct Poller {
 impl Poller {
     async fn of(target: &ClusterTarget) -> anyhow::Result<Poller> {
         let http = target.http()?;
-        Ok(Poller { nodes: target.nodes(&http).await?, target: target.clone(), http, checked: None })
+        let nodes = target.nodes(&http, target.status_timeout()).await?;
+        Ok(Poller { nodes, target: target.clone(), http, checked: None })
     }
 
     /// Asks all nodes for their status. If the cluster looks healthy, the slower checks of links and lagging voters
     /// follow. Their results are reused for [`CHECK_INTERVAL`].
-    async fn poll(&mut self, within: Duration) -> ClusterPoll {
+    async fn poll(&mut self) -> ClusterPoll {
+        let within = self.target.status_timeout();
         let at = Instant::now();
         let wall = SystemTime::now();
         let mut view = self.target.view_of(&self.http, &self.nodes, within).await;
@@ -148,7 +150,7 @@ impl Poller {
         {
             view = view.with_checks_of(earlier);
         } else {
-            view = view.checked(&self.http, STATUS_MAX).await;
+            view = view.checked(&self.http, within).await;
             self.checked = Some((view.clone(), Instant::now()));
         }
         ClusterPoll { view, at, wall }
@@ -175,10 +177,10 @@ fn once(args: &Args) -> anyhow::Result<ExitCode> {
     let mut screen = ScreenState::new(args, Theme::without_colour(args.ascii));
     runtime::block_on(async {
         let mut poller = Poller::of(&args.target).await?;
-        screen.take(poller.poll(STATUS_MAX).await);
+        screen.take(poller.poll().await);
         // Rates need two views.
         tokio::time::sleep(args.interval).await;
-        screen.take(poller.poll(STATUS_MAX).await);
+        screen.take(poller.poll().await);
         Ok(())
     })?;
     let (width, height) = terminal::size().unwrap_or(USUAL_SIZE);
@@ -265,8 +267,7 @@ fn poll_cluster(mut poller: Poller, interval: Duration) -> mpsc::Receiver<Cluste
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             ticks.tick().await;
-            // The timeout is short, so that a silent node does not delay the view of the others.
-            let seen = poller.poll(interval.min(STATUS_MAX)).await;
+            let seen = poller.poll().await;
             if sender.send(seen).await.is_err() {
                 return;
             }

@@ -3,6 +3,7 @@
 //! The tests use a file system in memory (`server/harness/src/simulation/disk.rs`). It loses unsynced data in a power failure,
 //! and after a failed sync, as Linux does.
 
+mod cache;
 mod crash;
 mod damage;
 mod drafts;

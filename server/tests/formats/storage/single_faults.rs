@@ -26,7 +26,7 @@ fn with_six_entries(closed: bool) -> MemoryDisk {
     disk
 }
 
-fn snapshot(term: u64, index: u64) -> Write {
+pub(super) fn snapshot(term: u64, index: u64) -> Write {
     let snapshot = Snapshot {
         last_included: EntryId::new(term, index),
         configuration: Arc::new(Configuration::of_size(3)),

@@ -2,7 +2,7 @@
 
 use mini_raft_node::client::ApiRequest;
 
-use crate::fixture::{TestCluster, eventually, header};
+use crate::fixture::{TestCluster, eventually, header, until};
 
 #[test]
 fn metrics_come_in_the_form_that_the_scraper_asks_for() {
@@ -50,9 +50,28 @@ fn a_node_that_waits_to_found_or_to_join_has_no_leader_and_counts_from_zero() {
     test.spawn_command("node-1", join.arg(test.dir().join("secret")));
     for id in ["node-0", "node-1"] {
         let text = metrics_of(&test, id);
-        for name in ["has_leader", "leader_changes_total", r#"rejected_frames_total{code="not_authentic"}"#] {
+        for name in
+            ["ready", "has_leader", "leader_changes_total", r#"rejected_frames_total{code="not_authentic"}"#]
+        {
             assert!(text.contains(&format!("\nraft_{name} 0\n")), "{id} lacks {name}: {text}");
         }
         assert_eq!(["/livez", "/readyz"].map(|path| test.fetch(id, path).status.as_u16()), [200, 503]);
     }
+}
+
+/// The cluster then survives no further failure, although all nodes run and know the leader.
+#[test]
+fn a_node_that_does_not_vote_is_not_ready() {
+    let test = TestCluster::start(3, &[]);
+    test.put("key", "v");
+    test.all_equal();
+    until("readiness", || metrics_of(&test, "node-2").contains("\nraft_ready 1\n"));
+    test.kill("node-2");
+    test.wipe("node-2");
+    test.spawn("node-2");
+    test.until("node-2", "word of the loss", |status| status.forgetful);
+    let text = eventually("a leader", || {
+        Some(metrics_of(&test, "node-2")).filter(|text| text.contains("\nraft_has_leader 1\n"))
+    });
+    assert!(text.contains("\nraft_ready 0\n"), "{text}");
 }

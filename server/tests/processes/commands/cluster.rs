@@ -250,7 +250,7 @@ fn start_leaves_the_survivor_of_a_lost_majority_running_although_a_node_is_silen
     let output = test.run(&["start", "--timeout", "10"]);
     let text = stderr(&output);
     assert_eq!(code(&output), 1, "{text}");
-    assert!(text.contains("node-4: port ") && text.contains(LostMajority::Unproven.advice()), "{text}");
+    assert!(text.contains("node-4: port ") && text.contains(&LostMajority::Unproven.advice()), "{text}");
     assert!(test.runs("node-0"), "its keys can still be copied");
 }
 

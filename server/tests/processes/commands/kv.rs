@@ -2,6 +2,7 @@
 //! requests that they send.
 
 use std::fs::File;
+use std::net::TcpListener;
 use std::process::{Command, Output, Stdio};
 
 use mini_raft_node::client::{ClusterClient, NodeUrl};
@@ -9,7 +10,7 @@ use serde_json::Value;
 
 use crate::fake_nodes::{Act, fake, ok, problem};
 use crate::fixture::{
-    BlockOn, Launch, Process, TIMEOUT, code, mini_raft, run, run_with_input, stderr, stdout,
+    BlockOn, Launch, Process, Scratch, TIMEOUT, code, mini_raft, run, run_with_input, stderr, stdout,
 };
 
 fn run_at(node: &NodeUrl, args: &[&str], input: &str) -> Output {
@@ -89,7 +90,7 @@ fn a_snapshot_of_a_leader_that_is_not_there_can_be_asked_for_again() {
         r#"{"id":"node-0","role":"follower","term":2,"commit_index":1,"last_applied":1,"last_index":1}"#;
     let (node, of_node) = fake(vec![ok("")]).block_on();
     of_node.is(status);
-    let output = run_at(&node, &["snapshot"], "");
+    let output = run_at(&node, &["snapshot", "--timeout", "60"], "");
     assert_eq!(code(&output), 3, "{}", stderr(&output));
     assert!(stderr(&output).contains("there is no leader now"), "{}", stderr(&output));
 }
@@ -235,4 +236,35 @@ fn a_request_for_one_node_never_goes_to_another() {
         }
         assert_eq!(of_other.asked(), []);
     }
+}
+
+/// The server accepts TCP, but never begins TLS. A machine that is off looks the same to the client's pool.
+#[test]
+fn a_write_that_never_had_a_connection_was_not_done() {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+    let url = format!("https://{}", listener.local_addr().expect("an address"));
+    let authority = Scratch::new("never-connected.pem");
+    let certified = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
+    std::fs::write(authority.path(), certified.cert.pem()).expect("a file");
+    let access = ["--url", &url, "--ca-file", authority.path(), "--timeout", "1"];
+    for args in
+        [&["set", "k", "v"][..], &["delete", "k"], &["cas", "k", "v", "--expect-absent"], &["transfer"]]
+    {
+        let output = run(&[args, &access].concat());
+        assert_eq!(code(&output), 3, "{args:?}: {}", stderr(&output));
+    }
+}
+
+#[test]
+fn a_word_that_only_begins_like_a_request_for_help_is_refused() {
+    for args in [&["set", "k", "-hello"][..], &["delete", "-host"], &["stop", "-hard"], &["-Verbose"]] {
+        let output = run(args);
+        assert_eq!((code(&output), stdout(&output).as_str()), (2, ""), "{args:?}");
+    }
+    for args in [&["set", "k", "-h"][..], &["cas", "k", "--expect", "-hello", "--help"], &["-V"]] {
+        assert_eq!(code(&run(args)), 0, "{args:?}");
+    }
+    let (node, of_node) = fake(vec![ok("")]).block_on();
+    assert_eq!(code(&run(&["set", "--url", node.as_str(), "k", "--", "-hello"])), 0);
+    assert_eq!(of_node.asked().len(), 1);
 }

@@ -111,10 +111,15 @@ struct Tunnel {
 
 impl Tunnel {
     fn to(test: &TestCluster, id: &str) -> Tunnel {
-        Tunnel::open(test.url(id).authority().to_owned()).block_on()
+        Tunnel::distant(test, id, Duration::ZERO)
     }
 
-    async fn open(address: String) -> Tunnel {
+    /// A tunnel in which each new connection passes nothing for this time.
+    fn distant(test: &TestCluster, id: &str, delay: Duration) -> Tunnel {
+        Tunnel::open(test.url(id).authority().to_owned(), delay).block_on()
+    }
+
+    async fn open(address: String, delay: Duration) -> Tunnel {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let url = format!("http://{}", listener.local_addr().expect("an address"));
         let task = tokio::spawn(async move {
@@ -122,7 +127,10 @@ impl Tunnel {
             loop {
                 let (mut near, _) = listener.accept().await.expect("a connection");
                 let Ok(mut far) = TcpStream::connect(&address).await else { continue };
-                connections.spawn(async move { tokio::io::copy_bidirectional(&mut near, &mut far).await });
+                connections.spawn(async move {
+                    tokio::time::sleep(delay).await;
+                    tokio::io::copy_bidirectional(&mut near, &mut far).await
+                });
             }
         });
         Tunnel { url, task }
@@ -382,6 +390,22 @@ fn an_unknown_certificate_and_a_missing_token_are_explained() {
                 test.command(&["get", "a", "--timeout", "2s", "--url", url]).args(flags.split(' ')).run();
             assert!(!output.status.success() && !stderr(&output).contains(TOKEN), "{output:?}");
             stderr(&output).contains(advice)
+        });
+    }
+}
+
+/// At a round trip of 600 ms, the first answer on a connection takes this long.
+#[test]
+fn commands_wait_for_a_distant_cluster() {
+    let test = TestCluster::start(1, &[]);
+    let tunnel = Tunnel::distant(&test, "node-0", Duration::from_millis(1_200));
+    for args in [&["snapshot"][..], &["members"], &["transfer", "node-0"]] {
+        test.done(&[args, &["--url", &tunnel.url, "--timeout", "60"]].concat());
+    }
+    for args in [&["status"][..], &["watch", "--once", "--interval", "100ms"]] {
+        until(&format!("a healthy cluster in {args:?}"), || {
+            let output = test.run(&[args, &["--url", &tunnel.url, "--format", "json"]].concat());
+            serde_json::from_slice::<Value>(&output.stdout).is_ok_and(|view| view["health"] == "healthy")
         });
     }
 }

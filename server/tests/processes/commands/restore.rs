@@ -2,7 +2,10 @@
 
 use std::fs::{self, File};
 
-use crate::fixture::{Launch, TestCluster, stderr};
+use serde_json::json;
+
+use crate::fake_nodes::{fake, ok, problem};
+use crate::fixture::{BlockOn, Launch, Scratch, TestCluster, mini_raft, stderr, until};
 use crate::released::without_indexes;
 
 #[test]
@@ -24,4 +27,18 @@ fn what_list_has_printed_can_be_written_back() {
 
     let refused = test.command(&["restore", "binary"]).run();
     assert_eq!(refused.status.code(), Some(2), "{}", stderr(&refused));
+}
+
+/// Together on a narrow line, none of them would arrive in time.
+#[test]
+fn large_values_are_sent_one_after_another() {
+    let acts = vec![ok(r#"{"items":[]}"#), problem(503, "no_leader", "not_applied")];
+    let (url, node) = fake(acts).block_on();
+    let file = Scratch::new("large-values.json");
+    let items = ["a", "b", "c"].map(|key| json!({ "key": key, "value": "x".repeat(600_000) }));
+    fs::write(file.path(), json!(items).to_string()).expect("a file");
+    let _restore = mini_raft(&["restore", file.path(), "--url", url.as_str(), "--timeout", "10m"]).launch();
+    until("some retries", || node.asked().len() > 6);
+    let asked = node.asked();
+    assert!(asked[1..].iter().all(|asked| asked.what == "PUT /v1/kv/a"), "{asked:?}");
 }

@@ -29,7 +29,7 @@ fn until_advised(test: &TestCluster, ids: &[&str], expected: LostMajority) {
     until(&format!("the advice for {expected:?}"), || {
         let status = test.run(&["status", "--url", &urls.join(",")]);
         let words: Vec<String> = stdout(&status).split_whitespace().map(str::to_owned).collect();
-        words.join(" ").contains(expected.advice())
+        words.join(" ").contains(&expected.advice())
     });
 }
 

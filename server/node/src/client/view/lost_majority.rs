@@ -11,37 +11,41 @@ use crate::client::{NodeStatus, NodeUrl};
 pub enum LostMajority {
     /// All nodes answer, and one has a log. Its voters may still be out of date.
     DataLeft,
-    /// All nodes answer, and none has a log.
+    /// All nodes answer, none has a log, and one of them still has its first disk.
     NoData,
-    /// The nodes that do not answer may have the only data, or know of further voters.
+    /// Nodes that do not answer, or that were not asked, may have the only data, or know of further voters.
     Unproven,
 }
 
+/// A node with `--join` on an empty mount point retires its real disk as soon as there is a leader again.
+const KEEP_THE_DISKS: &str = "Do not empty any data directory. If disks are merely not mounted, stop all of their \
+    nodes before you mount the first one";
+
 impl LostMajority {
     /// Explains it to users, with what they can do and what that loses.
-    pub fn advice(self) -> &'static str {
+    pub fn advice(self) -> String {
         match self {
-            LostMajority::DataLeft => {
+            LostMajority::DataLeft => format!(
                 "so many nodes have lost their disks that the others are not a majority. Unless the cluster has \
-                 voters that these nodes do not know, nobody can be elected any more. Do not empty any data \
-                 directory. First check that each disk is mounted, start every node that still has its disk, and \
-                 ask again. If nobody leads even then, stop all nodes, and let `mini-raft recover` make a new \
-                 cluster from the directory of a survivor, as docs/operations.md says under \"If a majority of the \
-                 disks is lost\". That loses every write which that survivor lacks"
-            }
-            LostMajority::NoData => {
+                 voters that these nodes do not know, nobody can be elected any more. {KEEP_THE_DISKS}. Start every \
+                 node that still has its disk, and ask again. If nobody leads even then, stop all nodes, and let \
+                 `mini-raft recover` make a new cluster from the directory of a survivor, as docs/operations.md says \
+                 under \"If a majority of the disks is lost\". That loses every write which that survivor lacks"
+            ),
+            LostMajority::NoData => format!(
                 "so many nodes have lost their disks that the others are not a majority, and nobody can be elected \
-                 any more. No node has any data. Stop all nodes, move all their data directories aside, and only \
-                 then start them again as at their first start. The new cluster is empty, which loses nothing if \
-                 this one never took a write. If it did, find its disks or a backup instead, as docs/operations.md \
-                 says under \"If a majority of the disks is lost\""
-            }
-            LostMajority::Unproven => {
+                 any more. None of these nodes has any data. If the cluster never took a write, stop all nodes, move \
+                 all their data directories aside, and only then start them again as at their first start. If it \
+                 did, find its disks, its other nodes or a backup instead, as docs/operations.md says under \"If a \
+                 majority of the disks is lost\". {KEEP_THE_DISKS}"
+            ),
+            LostMajority::Unproven => format!(
                 "at least half of the voters that these nodes know have lost their disks. Unless the cluster has \
-                 other voters, nobody can be elected any more. Do not empty any data directory. Check that each \
-                 disk is mounted, start the nodes that do not answer, and ask again. If they are gone for good, \
-                 follow docs/operations.md under \"If a majority of the disks is lost\""
-            }
+                 other voters, nobody can be elected any more. {KEEP_THE_DISKS}. Start the nodes that do not answer, \
+                 and ask again with the URLs of all your nodes in --url. If no more are left, follow \
+                 docs/operations.md under \"If a majority of the disks is lost\", or under \"If a new cluster elects \
+                 nobody\" if the cluster never took a write"
+            ),
         }
     }
 }
@@ -64,8 +68,12 @@ impl ClusterView {
         if !are_all_known || !self.given.iter().all(|url| self.is_accounted_for(url)) {
             return Some(LostMajority::Unproven);
         }
-        let has_data = self.answers().any(|status| status.last_index > 0);
-        Some(if has_data { LostMajority::DataLeft } else { LostMajority::NoData })
+        if self.answers().any(|status| status.last_index > 0) {
+            return Some(LostMajority::DataLeft);
+        }
+        // Nodes that have all lost their disks have also forgotten who joined later, and has the data now.
+        let are_all_lost = self.answers().all(|status| status.forgetful);
+        Some(if are_all_lost { LostMajority::Unproven } else { LostMajority::NoData })
     }
 
     /// The nodes whose voters may be the latest. A status does not show which log is the newest: the longest may be that
@@ -82,10 +90,9 @@ impl ClusterView {
         lost > 0 && lost * 2 >= voters.len()
     }
 
-    /// A node that is joining does not count: a leader has made it a learner, which the voters may not show yet.
+    /// A voter that has begun to join again counts too: without a leader, its join never ends.
     fn is_lost_voter(&self, id: &str) -> bool {
-        self.waits_to_join(id)
-            || self.answers().any(|status| status.id == id && status.forgetful && !status.joining)
+        self.waits_to_join(id) || self.answers().any(|status| status.id == id && status.forgetful)
     }
 
     /// Whether a node with an empty directory and `--join` runs at the address of this member.

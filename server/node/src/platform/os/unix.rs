@@ -84,6 +84,18 @@ pub(crate) fn allocate(file: &File, bytes: u64) -> io::Result<()> {
     }
 }
 
+/// Drops the synced pages of a file from the page cache.
+#[cfg(target_os = "linux")]
+pub(crate) fn drop_from_cache(file: &File) -> io::Result<()> {
+    Ok(rustix::fs::fadvise(file, 0, None, rustix::fs::Advice::DontNeed)?)
+}
+
+/// macOS has no such call: `F_NOCACHE` still reads the pages that are in the cache already.
+#[cfg(not(target_os = "linux"))]
+pub(crate) fn drop_from_cache(_file: &File) -> io::Result<()> {
+    Ok(())
+}
+
 /// Makes the bytes and the size of a file durable, but not the time of its last change.
 pub(crate) fn sync_file(file: &File) -> io::Result<()> {
     sync(file, File::sync_data)

@@ -54,6 +54,10 @@ pub(crate) fn allocate(file: &File, bytes: u64) -> io::Result<()> {
     file.set_len(bytes)
 }
 
+pub(crate) fn drop_from_cache(_file: &File) -> io::Result<()> {
+    Ok(())
+}
+
 pub(crate) fn sync_file(file: &File) -> io::Result<()> {
     file.sync_data()
 }
