@@ -60,7 +60,7 @@ for (const options of [LAPTOP, PHONE]) {
       assert.equal(await page.locator('[data-cut="true"]').count(), cutLanes);
       assert.deepEqual(await places(), before);
     }
-    assert.ok(await isInSight(page.getByText("two servers to cut it")));
+    assert.ok(await isInSight(page.getByText("a link to cut it")));
   });
 }
 
@@ -113,23 +113,6 @@ pageTest("Try this waits during the visitor's own split, and only a click closes
   assert.deepEqual(await middleOf(heading(false)), place);
   await pressAt(page, place);
   await button(page, "Heal the links").waitFor();
-});
-
-pageTest("A second tap on Send sends again, and the form stays until it is closed", { ...PHONE, ...VISITOR, speed: 60 }, async ({ page }) => {
-  await play(page);
-  await leader(page);
-  await pause(page);
-  await button(page, "Request").tap();
-  const place = await middleOf(button(page, "Send"));
-  for (const next of ["Paris", "Rome"]) {
-    await pressAt(page, place);
-    assert.equal(await page.getByRole("textbox", { name: "Value" }).inputValue(), next);
-  }
-  assert.equal(await page.locator('[data-role="down"]').count(), 0);
-  await button(page, "Crash node-0").tap();
-  assert.deepEqual(await middleOf(button(page, "Send")), place);
-  await button(page, "Request").tap();
-  assert.ok(await button(page, "Send").isHidden());
 });
 
 for (const options of [LAPTOP, PHONE]) {

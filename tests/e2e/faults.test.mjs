@@ -92,18 +92,18 @@ pageTest("A node shows that it is paused, asks for votes, or has an empty disk",
   assert.deepEqual(await log(page, name), []);
 });
 
-pageTest("A node's menu enables only the actions that are possible", AFTER_COMMIT, async ({ page }) => {
+pageTest("A node's strip offers only the actions that are possible", AFTER_COMMIT, async ({ page }) => {
   const { name } = await leader(page);
   await showMore(page, name);
   const item = (item) => menu(page, name).getByRole("button", { name: item, exact: true });
   for (const sensible of ["Crash", "Pause", "Take snapshot"]) assert.ok(await item(sensible).isEnabled(), sensible);
   for (const senseless of ["Restart", "Resume", "Time out", "Transfer leadership", "Wipe disk"]) {
-    assert.ok(await item(senseless).isDisabled(), senseless);
+    assert.equal(await item(senseless).count(), 0, senseless);
   }
   await item("Crash").click();
   await becomes(page, name, { role: "down" });
   await showMore(page, name);
   for (const sensible of ["Restart", "Wipe disk"]) assert.ok(await item(sensible).isEnabled(), sensible);
-  assert.ok(await item("Pause").isDisabled());
+  assert.equal(await item("Pause").count(), 0);
   assert.equal((await nodes(page)).filter(({ role }) => role === "down").length, 1);
 });

@@ -43,10 +43,10 @@ async function faultsOfViews(page) {
   return faults;
 }
 
-pageTest("The stage has its whole column at every step of a lesson, and Play and the laboratory only shrink it a little", { viewport: LAPTOP, fragment: "#lesson=5" }, async ({ page }) => {
+pageTest("The stage has its column, but for the strip's row, at every step of a lesson, and Play and the laboratory only shrink it a little", { viewport: LAPTOP, fragment: "#lesson=5" }, async ({ page }) => {
   const box = () => page.locator(".ring").boundingBox();
   const first = await box();
-  assert.ok(first.x === 0 && first.width > 700 && first.height > 540, JSON.stringify(first));
+  assert.ok(first.x === 0 && first.width > 700 && first.height > 490, JSON.stringify(first));
   const steps = await page.locator(".lesson-steps button").all();
   assert.ok(steps.length > 4);
   for (const step of steps) {
@@ -70,7 +70,8 @@ for (const viewport of [LAPTOP, PHONE]) {
       await switchView(page, view);
       await send(page, "Set", { key: "city", value: "Amsterdam" });
       await select(page, name);
-      for (const name of ["Send", "Play"]) assert.ok(await isInSight(page.getByRole("button", { name, exact: true })), `${name} in ${view}`);
+      // On a phone, the request has closed the form.
+      for (const name of [viewport === PHONE ? "Request" : "Send", "Play"]) assert.ok(await isInSight(page.getByRole("button", { name, exact: true })), `${name} in ${view}`);
       await page.keyboard.press("Escape");
     }
   });

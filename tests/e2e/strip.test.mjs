@@ -160,7 +160,7 @@ pageTest("By hand, each message that waits on a link has a row, and the keyboard
   await focusReaches(page, '[aria-label$="S2 → S1: all that waits"]');
 });
 
-pageTest("On a phone, a request that was sent closes the form, and a second tap does nothing", { ...PHONE, firstVisit: true }, async ({ page }) => {
+pageTest("On a phone, a request that was sent closes the form, and a second press does nothing", { ...PHONE, firstVisit: true }, async ({ page }) => {
   await button(page, "Play").tap();
   await becomes(page, "node-0", { commit: 1 });
   await button(page, "Pause").tap();
@@ -169,9 +169,11 @@ pageTest("On a phone, a request that was sent closes the form, and a second tap 
   await tapInSight(button(page, "Send"));
   assert.ok(await isInSight(button(page, "Send")), "a refused request keeps the form");
   await page.getByRole("textbox", { name: "Key" }).fill("town");
-  await tapInSight(button(page, "Send"));
+  // The experiment's button comes to lie where Send was.
+  await page.mouse.dblclick(...(await middleOf(button(page, "Send"))), { delay: 120 });
   await button(page, "Send").waitFor({ state: "hidden" });
   assert.ok(await isInSight(page.locator(".experiment")));
+  assert.equal(await page.locator('[data-role="down"]').count(), 0);
 });
 
 pageTest("On a phone, the form hides neither the remark of a task nor its next card", { ...PHONE, fragment: "#lesson=0.7" }, async ({ page }) => {
