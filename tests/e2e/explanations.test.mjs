@@ -88,7 +88,7 @@ pageTest("The inspector says why a message was lost, and what cut its link", AFT
   await lost.first().dispatchEvent("click");
   await inspectorSays(page, "because the link is cut");
   await inspector(page).getByText("Safety never depends on the network").waitFor();
-  await inspector(page).getByRole("button", { name: /^The link between .* is cut\.$/ }).first().click();
+  await inspector(page).getByRole("button", { name: `${name} is cut off.` }).first().click();
   await inspector(page).getByText("It began by hand, or with a step of the scenario.").waitFor();
 });
 

@@ -36,11 +36,12 @@ pageTest("A tap that closes a menu cuts no link and crashes no server, and the n
   };
   const tapPower = () => tapInSight(button(page, "Crash node-4"));
   const menus = [
-    [page.locator('[data-node="node-0"] .node-body'), menu(page, "node-0")],
-    [button(page, "More controls"), page.getByRole("slider", { name: "Speed" })],
+    // Beside the strip, a power button acts as always.
+    [page.locator('[data-node="node-0"] .node-body'), menu(page, "node-0"), [tapLink]],
+    [button(page, "More controls"), page.getByRole("slider", { name: "Speed" }), [tapLink, tapPower]],
   ];
-  for (const [opener, content] of menus) {
-    for (const tap of [tapLink, tapPower]) {
+  for (const [opener, content, taps] of menus) {
+    for (const tap of taps) {
       const { x, y, width, height } = await opener.boundingBox();
       await page.touchscreen.tap(x + width / 2, y + height / 2);
       await content.waitFor();

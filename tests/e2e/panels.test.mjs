@@ -83,7 +83,7 @@ pageTest("A laptop shows the reason and the whole state of a leader, and marks e
   await page.locator('[data-node="node-0"]').click();
   await page.locator(".inspector .peers").waitFor();
   const [reason, peers, bar] = await Promise.all([".inspector .why", ".inspector .peers", ".foot"].map((part) => page.locator(part).boundingBox()));
-  assert.ok(reason.y > 0 && reason.y < peers.y && peers.y + peers.height <= bar.y, JSON.stringify({ reason, peers, bar }));
+  assert.ok(peers.y > 0 && peers.y < reason.y && reason.y + reason.height <= bar.y, JSON.stringify({ reason, peers, bar }));
   const underlined = await page.locator(".inspector [data-glossary]").evaluateAll((terms) =>
     terms.filter((term) => term.checkVisibility() && getComputedStyle(term).textDecorationColor !== "rgba(0, 0, 0, 0)").map((term) => term.dataset.glossary));
   assert.ok(underlined.includes("majority") && !underlined.includes("commit-index"), underlined.join());

@@ -229,6 +229,7 @@ pageTest("A run can be exported as a trace, a Rust test and a ShiViz log", AFTER
 for (const drawing of ["Stage", "Diagram"]) {
   pageTest(`The ${drawing.toLowerCase()} is saved as SVG and as PNG`, AFTER_COMMIT, async ({ page }) => {
     await someRun(page);
+    await page.locator("#tab-inspector").click();
     const svg = (await saved(page, `${drawing} as SVG`)).text.toString();
     assert.match(svg, /^<svg[^>]*xmlns="http:\/\/www\.w3\.org\/2000\/svg"/);
     assert.match(svg, /style="[^"]*fill:/);

@@ -79,7 +79,8 @@ pageTest("A selection opens the inspector, and Escape returns to the story", { .
 
 pageTest("The story follows the present, but not while somebody reads an earlier line", { ...LAPTOP, fragment: "#s=commit_figure8_old_term_not_counted&t=1000" }, async ({ page }) => {
   const present = page.locator('.story [data-past="true"]').last();
-  await goTo(page, 100);
+  // After the key moment (c), at which Play would stop.
+  await goTo(page, 110);
   await line(page, "wins term 4").waitFor();
   await settled(page);
   assert.ok(await isInSight(present));

@@ -6,7 +6,8 @@ use mini_raft_presenter::panels::events::story::{StoryLine, StoryView, story};
 use mini_raft_presenter::session::PageSession;
 use mini_raft_presenter::shared::Micros;
 use mini_raft_presenter::text::moment;
-use web_sys::{Element, MouseEvent, PointerEvent};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, MouseEvent, PointerEvent};
 
 use crate::browser;
 use crate::panels::intro::Intro;
@@ -142,7 +143,9 @@ fn reading(session: &PageSession) -> (u64, u64) {
 fn make_room_for(line: &ClickedLine, scroller: &Element) -> f64 {
     let distance = top_in(scroller, &line.element) - line.top;
     let length = f64::from(scroller.scroll_top() + scroller.client_height()) + distance;
-    _ = scroller.set_attribute("style", &format!("--length: {}px", length.round() as i32));
+    // The page's Content-Security-Policy forbids the attribute `style`, but not its properties.
+    let style = HtmlElement::style(scroller.unchecked_ref());
+    let _ = style.set_property("--length", &format!("{}px", length.round() as i32));
     distance
 }
 

@@ -79,7 +79,8 @@ fn a_leader_without_a_majority_names_the_faults_behind_that() {
         let why = answer_to(&sample, leader, "stop leading");
         let steps_down =
             format!("{leader} steps down in term 1. It no longer hears from enough servers that can vote.");
-        assert_eq!(moments(&why), [text::event(done[0]), steps_down]);
+        let faults = done.iter().rev().map(|fault| text::event(fault));
+        assert_eq!(moments(&why), faults.chain([steps_down]).collect::<Vec<_>>());
         let view = inspect(&sample, Selection::Event(why.event.expect("it is remembered")));
         let causes = view.related.iter().filter(|related| related.how == Relation::Cause);
         let mut causes: Vec<u64> = causes.map(|cause| cause.event).collect();
