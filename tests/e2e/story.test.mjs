@@ -118,14 +118,14 @@ for (const [how, comeBack] of Object.entries(RETURNS)) {
   });
 }
 
-pageTest("Each coming key moment stays under the pointer, so a double click leads there", { ...LAPTOP, fragment: `${FIGURE_8}&t=1000` }, async ({ page }) => {
-  const moments = page.locator(".story .key-moment");
-  for (let position = 0; position < (await moments.count()); position++) {
-    await page.goto("about:blank");
-    await page.goBack();
-    await page.evaluate((fragment) => (location.hash = fragment), `${FIGURE_8}&t=1000`);
-    await eventually(page, "all key moments are to come", () => document.querySelector('.key-moment[data-past="false"]:not(.key-moment ~ *)'));
-    const moment = moments.nth(position);
+pageTest("Each coming key moment stays under the pointer, so a double click leads there", { ...LAPTOP, fragment: `${FIGURE_8}&t=1000` }, async ({ page: first, newProfile }) => {
+  const count = await first.locator(".story .key-moment").count();
+  assert.ok(count >= 4);
+  for (let position = 0; position < count; position++) {
+    // For a new visitor, the lines before the key moment are not known yet.
+    const { page, openPage } = await newProfile();
+    await openPage();
+    const moment = page.locator(".story .key-moment").nth(position);
     await moment.scrollIntoViewIfNeeded();
     await settled(page);
     const before = await moment.boundingBox();
