@@ -54,6 +54,7 @@ pub fn TimerSettings() -> impl IntoView {
     // A new run resets the fields, even if it has the settings of the old one.
     let run = use_run().view(Refresh::Event, |session| session.run().id());
     effect(move || {
+        // A memo follows its sources only after it has been read.
         run.with(|_| ());
         typed.set(view.read_untracked().typed.clone());
     });
