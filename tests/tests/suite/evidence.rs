@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::counterexample::{Aim, stored};
+use mini_raft_core::counterexample::{Aim, explain, stored};
 use mini_raft_core::play::play;
 use mini_raft_core::raft::Rule;
 use mini_raft_core::run::Run;
@@ -53,6 +53,19 @@ fn the_counterexample_of_sessions_that_expire_by_own_clocks_ends_with_different_
     let values: BTreeSet<_> =
         run.world().machines().iter().filter_map(|machine| machine.kv()?.get("x")).collect();
     assert_eq!(values, BTreeSet::from(["a".into(), "b".into()]));
+}
+
+/// The cards say that a replaced leader answers. A new leader that answers too early would be another rule's fault.
+#[test]
+fn the_stale_read_of_a_counterexample_is_the_first_read_and_comes_from_a_replaced_leader() {
+    for rule in [Rule::ReadNeedsQuorum, Rule::ReadNeedsLaterRound] {
+        let scenario = stored(rule, Aim::Law).expect("it is stored");
+        let why = explain(&scenario, Aim::Law).expect("it goes wrong");
+        assert_eq!(why.promise.as_ref().map(|answer| answer.at), Some(why.at), "{rule}");
+        let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut Vec::new());
+        run.run_until(why.parted_at(), &mut Vec::new());
+        assert_ne!(why.without.and_then(|read| read.node), run.world().leader(), "{rule}");
+    }
 }
 
 /// The server acknowledges the snapshot, perhaps restarts, and replaces the entries later. None of that is wrong.

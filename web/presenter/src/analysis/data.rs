@@ -13,6 +13,9 @@ pub use crate::history::writes::command;
 /// How many entries are searched for a request.
 pub const LOOK_BACK: usize = 24;
 
+/// The rules without which a server may apply a repeat, because it has lost the client's session.
+const KEEP_SESSIONS: [Rule; 2] = [Rule::ExpiredRequestRefused, Rule::SnapshotCarriesSessions];
+
 /// How a server's value relates to the other servers' values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Agreement {
@@ -88,11 +91,16 @@ impl Analysis<'_> {
 }
 
 /// Returns what a server did with the entry at this index, if it has applied it and an earlier one has the same request.
+/// `None` also if that is unknown.
 pub fn repeat(machine: &Machine, index: Index) -> Option<Repeat> {
     let node = machine.node().filter(|node| index <= node.last_applied())?;
     let client = repeating_client(node.log(), index)?;
     if !node.rules().keeps(Rule::RequestAppliedOnce) {
         return Some(Repeat::AppliedTwice);
+    }
+    // Without one of these rules, the session may be a new one that the repeat itself has made.
+    if !KEEP_SESSIONS.iter().all(|rule| node.rules().keeps(*rule)) {
+        return None;
     }
     machine.kv()?.session(&client).map(|_| Repeat::Skipped)
 }

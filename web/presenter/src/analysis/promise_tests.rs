@@ -182,7 +182,7 @@ fn no_run_refutes_safe_or_never_or_nobody_can_win() {
             ));
         }
     }
-    for seed in 0..short_or_full(15, 30) {
+    for seed in 0..short_or_full(30, 40) {
         results.push((format!("With all rules, seed {seed}"), play(random_run(None, seed), RANDOM_RUN)));
     }
     let refuted: Vec<_> = results.iter().filter(|(_, result)| result.is_err()).collect();

@@ -112,7 +112,8 @@ impl<'a> Analysis<'a> {
         let world = self.world;
         let index = *violation.indexes.first()?;
         let mut logs = violation.nodes.iter().filter_map(|node| Some((*node, log_of(world.machine(*node)?))));
-        if violation.property == Property::LogMatching.name() {
+        // With only one server, the entry contradicts that server's own snapshot, and no other log.
+        if violation.property == Property::LogMatching.name() && violation.nodes.len() > 1 {
             return logs.find_map(|(node, log)| Some((node, LogNews::Mismatched(log.get(index)?.id()))));
         }
         if violation.property != Property::LeaderCompleteness.name()

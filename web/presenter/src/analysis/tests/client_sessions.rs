@@ -1,14 +1,32 @@
 //! The session of a client agrees with the events of runs in which answers get lost and servers crash.
 
+use mini_raft_core::counterexample::{Aim, stored};
 use mini_raft_core::kv::ClientId;
-use mini_raft_core::raft::{EntryId, Index, NodeId};
+use mini_raft_core::raft::{EntryId, Index, NodeId, Rule};
 use mini_raft_core::rng::Rng;
 use mini_raft_core::sim::EventKind;
 
 use crate::analysis::client_session::{Remembered, RepeatedEntry, client_session};
-use crate::analysis::data::command;
+use crate::analysis::data::{Repeat, command, repeat};
 use crate::test_support::random_runs::witness::Witness;
 use crate::test_support::random_runs::{RandomRun, SCRIPT_FRAMES, Verdicts, seeds};
+use crate::test_support::test_run::TestRun;
+
+#[test]
+fn a_request_that_is_applied_twice_is_not_called_skipped() {
+    for rule in [Rule::RequestAppliedOnce, Rule::ExpiredRequestRefused, Rule::SnapshotCarriesSessions] {
+        let scenario = stored(rule, Aim::Law).expect("a counterexample");
+        let mut sample = TestRun::with_steps(scenario.setup.clone(), scenario.moments());
+        sample.run_for(scenario.until.0.div_ceil(1_000));
+        let found = sample.events.iter().find_map(|event| match &event.kind {
+            EventKind::Violation(found) => Some((*found.nodes.first()?, *found.indexes.last()?)),
+            _ => None,
+        });
+        let (node, index) = found.expect("a violation");
+        let machine = sample.world().machine(node).expect("it exists");
+        assert_ne!(repeat(machine, index), Some(Repeat::Skipped), "{rule}");
+    }
+}
 
 #[test]
 fn the_session_of_a_client_is_true() {
