@@ -297,10 +297,14 @@ impl PageSession {
         // Undo, Redo and another branch only bring back moves that somebody has made before.
         let makes_own_moves = !matches!(msg, Msg::Branch(_));
         let pauses_by_undo = is_undo_or_redo(&msg) && self.player.playback.is_meant_to_play();
+        let intervenes = is_intervention(&msg);
         let is_handled =
             self.steer_message_log(&msg) || self.steer_between_runs(&msg) || self.steer_by_hand(&msg);
         if !is_handled {
             self.route(msg);
+        }
+        if intervenes {
+            self.course.stop_overtaken_demo(&self.player);
         }
         if pauses_by_undo {
             self.player.playback.is_paused_by_undo = !self.player.is_playing();

@@ -162,7 +162,7 @@ fn present_snapshot(world: &World) -> String {
 }
 
 /// Says why no snapshot moves, although one was sent.
-fn stopped_snapshot(world: &World) -> Option<String> {
+pub(crate) fn stopped_snapshot(world: &World) -> Option<String> {
     if snapshots(world).any(|flight| !flight.held() && !flight.waiting) {
         return None;
     }

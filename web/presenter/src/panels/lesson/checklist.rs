@@ -24,7 +24,7 @@ pub struct PartView {
     pub state: TaskState,
     /// How things stand, or what is missing. It may be empty.
     pub note: String,
-    /// Whether the note says why something that the student has done does not count.
+    /// Whether the note says why something that the student has done does not count, or keeps the task from going on.
     pub is_mistake: bool,
 }
 
@@ -70,6 +70,7 @@ pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bo
         let row = &parts[start..end];
         let (first, _) = &row[0];
         let is_next = rows.iter().all(|row| row.state == TaskState::Done);
+        let turn = || parts[..start].iter().filter_map(|(part, _)| part.true_since(run)).max();
         let failure = row.iter().map(|(_, status)| *status).find(|status| status.is_failed());
         let (state, note) = if let Some(Status::OutOfReach(obstacle)) = failure {
             (TaskState::Failed, Some(strings::obstacle(obstacle)))
@@ -92,9 +93,8 @@ pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bo
             // Only the first open row says what is missing. Looking ahead is too slow for every frame, so that is done
             // only while the run is paused.
             let is_waiting_enough = || !is_playing && attempt.is_waiting_enough(run, start..end);
-            let turn = parts[..start].iter().filter_map(|(part, _)| part.true_since(run)).max();
             let note = mistake(row, run).or_else(|| missing(row, run, is_waiting_enough));
-            (TaskState::Open, note.or_else(|| vain_request(row, turn, run)))
+            (TaskState::Open, note.or_else(|| vain_request(row, turn(), run)))
         } else {
             (TaskState::Open, mistake(row, run))
         };
@@ -102,7 +102,10 @@ pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bo
             Some(Some(given)) => text::lesson::words(unit, given).to_owned(),
             _ => name(first),
         };
-        let is_mistake = note.is_some() && note == mistake(row, run);
+        let is_mistake = note.is_some()
+            && (note == mistake(row, run)
+                || note == vain_request(row, turn(), run)
+                || note == condition::stopped_snapshot(run.world()));
         rows.push(PartView { name, state, note: note.unwrap_or_default(), is_mistake });
     }
     rows

@@ -359,10 +359,10 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
         // A question without cards stands alone. In a lesson, the student predicts what the run will show.
         Action::Answer if attempt.lesson.cards.is_empty() => (t!("That is my answer"), ButtonKind::Answer),
         Action::Answer => (t!("That is my prediction"), ButtonKind::Answer),
-        Action::StartOver if attempt.is_shown(session.run().present().journal()) => {
-            (t!("Try it yourself"), ButtonKind::Other)
-        }
-        Action::StartOver => (t!("Try again"), ButtonKind::Other),
+        Action::StartOver => match attempt.shown_moves(session.run().present().journal()) {
+            Some(ShownMoves::Partly | ShownMoves::All) => (t!("Try it yourself"), ButtonKind::Other),
+            Some(ShownMoves::None) | None => (t!("Try again"), ButtonKind::Other),
+        },
         // If a card has an action, its label names that action, and does not fit turning the page.
         Action::Next if attempt.position() + 1 < attempt.pages.len() => match card_label {
             Some(name) if attempt.is_only_text() => (name, ButtonKind::Other),

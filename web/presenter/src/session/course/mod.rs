@@ -301,6 +301,14 @@ impl Course {
         self.on_move(player);
     }
 
+    /// Ends *Show me* if the student has stepped or jumped past its next move, which would now come too late.
+    pub(super) fn stop_overtaken_demo(&mut self, player: &Player) {
+        let Some(open) = self.lesson_of_mut(&player.run) else { return };
+        if matches!(open.attempt.page(), Page::Task(_)) {
+            open.demo.take_if(|demo| !demo.can_go_on_at(player.run.now()));
+        }
+    }
+
     /// Stops a demonstration, because the student has taken over.
     pub(super) fn stop_demo(&mut self) {
         if let Some(open) = &mut self.open {

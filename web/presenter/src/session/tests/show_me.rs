@@ -53,6 +53,15 @@ fn an_attempt_is_the_students_once_all_shown_moves_are_undone() {
 }
 
 #[test]
+fn a_step_past_a_move_of_show_me_ends_it_and_says_so() {
+    let mut session = at_link("#lesson=1.5");
+    session.update(CourseMsg::Show);
+    session.update(PlaybackMsg::TogglePlay);
+    session.update(PlaybackMsg::StepForward);
+    assert_eq!((&*words(&session), move_count(&session)), (YOUR_TURN, 0));
+}
+
+#[test]
 fn an_attempt_does_not_count_while_one_shown_move_remains() {
     let mut session = at_link("#lesson=2.5");
     show_and_undo(&mut session, 1);
