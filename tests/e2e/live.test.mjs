@@ -10,7 +10,7 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-import { assertSafe, becomes, choose, clickLane, cutIs, holds, leader, menu, send } from "./page-actions.mjs";
+import { assertSafe, becomes, choose, clickLane, cutIs, holds, leader, menu, passes, send } from "./page-actions.mjs";
 import { pageTest } from "./harness.mjs";
 
 const NODES = ["node-0", "node-1", "node-2"];
@@ -19,11 +19,14 @@ const target = process.env.CARGO_TARGET_DIR ?? fileURLToPath(new URL("../../targ
 let dir;
 let urls;
 
-/** Runs a command of mini-raft for the cluster of these tests. Returns its output. */
-async function miniRaft(command, ...flags) {
-  const all = [command, "--dir", join(dir, "cluster"), "--format", "json", ...flags];
+/** Runs a command of mini-raft for the cluster in this folder. Returns its output. */
+async function runIn(folder, command, ...flags) {
+  const all = [command, "--dir", join(dir, folder), "--format", "json", ...flags];
   return JSON.parse((await promisify(execFile)(join(target, "debug/mini-raft"), all)).stdout);
 }
+
+/** Runs a command for the cluster that most tests share. */
+const miniRaft = (command, ...flags) => runIn("cluster", command, ...flags);
 
 /** The long timeout keeps a busy machine from causing elections that no test has asked for. */
 const NODE_FLAGS = ["--enable-chaos", "--election-timeout-ms", "2000,4000"];
@@ -199,8 +202,24 @@ liveTest("The page says that its node hangs, and recovers with it", async ({ pag
     process.kill(pid, "SIGCONT");
   }
   await page.locator('.source[data-lost="false"]').waitFor();
-  await page.getByRole("tab", { name: "Events" }).click();
-  await page.locator(".story li", { hasText: "The page sees nothing for" }).first().waitFor();
+  await fetch(`${urls[by]}/v1/kv/hang?forward=true`, { method: "PUT", body: "over" });
+  await holds(page, "hang", "over", NODES);
+});
+
+pageTest("A quiet cluster of one node does not count as silent", options, async ({ page }) => {
+  const ofOne = (command, ...flags) => runIn("one", command, ...flags);
+  await ofOne("start", "--nodes", "1", "--base-port", "0");
+  try {
+    await page.goto((await ofOne("status")).nodes[0].url);
+    await leader(page);
+    // After 7 s of silence, the page would mark a gap and connect again.
+    await passes(page, 10_000);
+    await page.getByRole("tab", { name: "Events" }).click();
+    await page.locator(".story li").first().waitFor();
+    assert.equal(await page.locator(".story li", { hasText: "The page sees nothing" }).count(), 0);
+  } finally {
+    await ofOne("stop");
+  }
 });
 
 pageTest("The seventh viewer learns that there are too many, and gets in when one leaves", { ...options, allow: [...options.allow, /\b429\b/] }, async ({ page }) => {

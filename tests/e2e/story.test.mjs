@@ -136,6 +136,17 @@ pageTest("Each coming key moment stays under the pointer, so a double click lead
   }
 });
 
+pageTest("The room that a clicked key moment needs does not hide the story of the next run", { ...LAPTOP, fragment: `${FIGURE_8}&t=1000` }, async ({ page }) => {
+  await page.locator(".story .key-moment").last().getByRole("button").click();
+  await page.locator(".story .key-moment [aria-current]").waitFor();
+  await page.evaluate(() => (location.hash = "#s=default&t=1000000"));
+  await line(page, "wins term 1").waitFor();
+  await eventually(page, "the story has no empty part to scroll to", () => {
+    const story = document.querySelector(".story");
+    return story.scrollHeight <= story.clientHeight;
+  });
+});
+
 pageTest("The present has a mark that the pointer does not give, and a clicked line's marks go with the run", { ...LAPTOP, ...AFTER_A_SECOND }, async ({ page }) => {
   await act(page, "node-3", "Crash");
   await goTo(page, 1_600);

@@ -68,7 +68,14 @@ pub(crate) fn faults_behind<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event>
 /// Returns the server that loses all its links in the moment of this cut. One action of the user makes all those cuts.
 pub(crate) fn isolated_by(past: Past, cut: &Event) -> Option<NodeId> {
     let EventKind::Fault(Command::Cut { from, to, .. }) = cut.kind else { return None };
-    let servers = || past.run.world().machines().iter().map(Machine::id);
+    let world = past.run.world();
+    let has_started = |id| {
+        let mut changes = past.important.state_changes().iter();
+        changes.any(|event| event.node == Some(id) && event.seq < cut.seq)
+    };
+    // A server that was added later had no link to cut.
+    let existed = |id: &NodeId| id.0 < world.setup().nodes || has_started(*id);
+    let servers = || world.machines().iter().map(Machine::id).filter(existed);
     let is_cut = |from, to| {
         let mut of_moment = past.important.milestones().filter(|event| event.at == cut.at);
         of_moment.any(|event| matches!(&event.kind, EventKind::Fault(done) if cuts(done, from, to)))

@@ -25,8 +25,8 @@ struct ClickedLine {
     element: Element,
     /// Its distance from the top of the visible part, in pixels.
     top: f64,
-    /// The number of the intervention that the click is.
-    intervention: u64,
+    /// The stretch of reading that the click begins.
+    reading: (u64, u64),
 }
 
 #[component]
@@ -51,9 +51,9 @@ pub fn Story() -> impl IntoView {
     let reading = run.view(Refresh::Event, reading);
     let is_playing = run.view(Refresh::Event, |session| session.player.is_playing());
     effect(move || {
-        let (_, intervention) = reading.get();
+        let reading = reading.get();
         has_scrolled_away.set(false);
-        if clicked.get_value().is_none_or(|line| line.intervention != intervention) {
+        if clicked.get_value().is_none_or(|line| line.reading != reading) {
             clicked.set_value(None);
             is_pointed_at.set(false);
         }
@@ -75,7 +75,10 @@ pub fn Story() -> impl IntoView {
         let distance = match clicked.get_value().filter(|line| line.element.is_connected()) {
             Some(line) => make_room_for(&line, &scroller),
             None if is_read() => return,
-            None => distance_to_present(&scroller),
+            None => {
+                set_length(&scroller, 0.0);
+                distance_to_present(&scroller)
+            }
         };
         scroller.set_scroll_top(scroller.scroll_top() + distance.round() as i32);
         followed_to.set_value(Some(scroller.scroll_top()));
@@ -106,7 +109,8 @@ pub fn Story() -> impl IntoView {
         let Some(scroller) = scroller.get_untracked() else { return };
         let Ok(Some(element)) = event_target::<Element>(&event).closest("li") else { return };
         let top = top_in(&scroller, &element);
-        clicked.set_value(Some(ClickedLine { element, top, intervention: reading.get_untracked().1 + 1 }));
+        let (run_id, interventions) = reading.get_untracked();
+        clicked.set_value(Some(ClickedLine { element, top, reading: (run_id, interventions + 1) }));
         request_animation_frame(move || browser::reveal_stage_above(&scroller));
     });
 
@@ -142,11 +146,15 @@ fn reading(session: &PageSession) -> (u64, u64) {
 /// Returns how far the list must scroll down to put a line back in its place, and makes it long enough for that.
 fn make_room_for(line: &ClickedLine, scroller: &Element) -> f64 {
     let distance = top_in(scroller, &line.element) - line.top;
-    let length = f64::from(scroller.scroll_top() + scroller.client_height()) + distance;
+    set_length(scroller, f64::from(scroller.scroll_top() + scroller.client_height()) + distance);
+    distance
+}
+
+/// Makes the list at least this long, in pixels.
+fn set_length(scroller: &Element, length: f64) {
     // The page's Content-Security-Policy forbids the attribute `style`, but not its properties.
     let style = HtmlElement::style(scroller.unchecked_ref());
     let _ = style.set_property("--length", &format!("{}px", length.round() as i32));
-    distance
 }
 
 fn top_in(scroller: &Element, line: &Element) -> f64 {

@@ -67,7 +67,7 @@ pub fn health_words(health: Health) -> (&'static str, &'static str, String) {
             return ("unknown", "Unknown", format!("the page has lost track of {node}"));
         }
         Health::UnknownCuts => ("unknown", "Unknown", "a node has not reported which of its links are cut"),
-        Health::NoLeader => ("no-leader", "No leader", "an election is under way, or about to begin"),
+        Health::NoLeader => ("no-leader", "No working leader", "an election is under way, or about to begin"),
         Health::TooSlow(slow) => {
             let votes = slow.round_trip.as_millis_f64();
             let timer = slow.timeout.as_millis_f64();

@@ -52,7 +52,9 @@ fn label(call: &Call, view: &DiagramView, layout: &DiagramLayout) -> Option<(&'s
         let transform = format!("translate({:.1} {:.1})", from.x - HALF_PX - GAP_PX, from.middle(to).y);
         return (to.y > layout.top()).then_some((call.look().name(), transform, text));
     }
-    if text_width(&text) * FONT_PX + LABEL_MARGINS_PX > to.y - from.y {
+    // On a shared line, the labels would cover each other.
+    let shares_line = view.sharing.iter().any(|(line, _)| *line == Lifeline::Client(call.client));
+    if shares_line || text_width(&text) * FONT_PX + LABEL_MARGINS_PX > to.y - from.y {
         return None;
     }
     let transform = format!("translate({:.1} {:.1})rotate(90)", from.x, from.y + GAP_PX);

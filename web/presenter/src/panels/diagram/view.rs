@@ -308,6 +308,7 @@ mod tests {
         let layout = crate::panels::diagram::layout::DiagramLayout::new(&view, 400.0, 600.0);
         assert_eq!(view.name(Lifeline::Client(0)), "w1");
         assert_eq!(layout.x(Lifeline::Client(0)), layout.x(SHARED_LINE));
+        assert_eq!(crate::panels::diagram::bars::labels(&view, &layout), []);
     }
 
     #[test]

@@ -48,9 +48,11 @@ impl Log {
         self.add(json!({"ev": "deliver", "id": id + 1, "src": to, "dest": "a"}));
     }
 
-    /// Adds a line. Four lines have the same time, and the clock is the date.
+    /// Adds a line. Unless it has a time, four lines get the same one, and the clock is the date.
     fn add(&mut self, mut line: Value) {
-        line["t_us"] = json!(1_700_000_000_000_000 + 5_000 * (self.0.len() as u64 / 4));
+        if line["t_us"].is_null() {
+            line["t_us"] = json!(1_700_000_000_000_000 + 5_000 * (self.0.len() as u64 / 4));
+        }
         self.0.push(line.to_string());
     }
 
@@ -99,13 +101,16 @@ fn the_story_of_a_log_tells_its_split_votes() {
     for term in 1..=20 {
         for (src, dest) in [("a", "b"), ("b", "c"), ("c", "a")] {
             let ask = json!({"term": term, "last_log_index": 0, "last_log_term": 0});
-            log.add(json!({"ev": "send", "id": log.0.len(), "src": src, "dest": dest, "body": ask}));
+            let t_us = term * 300_000;
+            log.add(
+                json!({"t_us": t_us, "ev": "send", "id": log.0.len(), "src": src, "dest": dest, "body": ask}),
+            );
         }
     }
     let mut session = opened(&log);
     session.update(MessageLogMsg::GoToLine(u64::MAX));
-    let expected =
-        "a, b and c ask for votes, again and again. The next term begins before any message shows a win.";
+    let expected = "a, b and c ask for votes, again and again. The next term begins before any message shows a win. \
+                    This goes on at least until 6.000 s.";
     assert_eq!(told(&session), [expected]);
 }
 

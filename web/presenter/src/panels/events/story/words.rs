@@ -93,7 +93,8 @@ fn reason_to_step_down(why: &RoleReason, wiped: &[NodeId]) -> String {
 /// Adds what the first event of a line does not say: how long the line goes on, and which entries are lost in it.
 pub(super) fn completed(mut words: Words, line: &Line, loss: Option<Loss>) -> Words {
     if let Some(until) = line.until {
-        words.note = format!("This goes on at least until {}.", text::moment(until));
+        words.note =
+            text::sentences([words.note, format!("This goes on at least until {}.", text::moment(until))]);
     }
     let Some(loss) = loss else { return words };
     if matches!(line.event.kind, EventKind::Snapshot { .. }) {
