@@ -354,7 +354,7 @@ need_chromium() {
     runs "$CHROMIUM" && return
     explain_why_it_does_not_run "$installed"
     if has apt-get; then
-        say "Ubuntu's Chromium needs snapd; without that, install the .deb of Google Chrome: https://www.google.com/chrome" >&2
+        say "on Ubuntu, Chromium needs snapd; without that, install the .deb of Google Chrome: https://www.google.com/chrome" >&2
     fi
     fail "if you have a Chromium or Chrome elsewhere, name it in MINI_RAFT_CHROMIUM"
 }

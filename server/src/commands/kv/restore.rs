@@ -133,11 +133,15 @@ async fn write(client: &mut ClusterClient, pairs: BTreeMap<String, Bytes>) -> an
     let written = try_join_all(writers).await;
     bar.finish_and_clear();
     written.map(drop).map_err(|(key, why): (String, CallFailure)| {
+        if count == 1 {
+            return why.into();
+        }
         let done = bar.position();
+        let advice = if matches!(why, CallFailure::Refused(_)) { "" } else { ". On a slow line, raise --timeout" };
         // Other keys may have been written, whatever happened to this one.
         CallFailure::Unknown(format!(
             "at least {done} of {count} keys are written. The command stopped at the key {key:?}: {why}. It is safe to \
-             run it again, which writes all keys again. On a slow line, raise --timeout"
+             run it again, which writes all keys again{advice}"
         ))
         .into()
     })

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use serde_json::json;
 
 use crate::fake_nodes::{fake, ok, problem};
-use crate::fixture::{BlockOn, Launch, Scratch, TestCluster, mini_raft, stderr, until};
+use crate::fixture::{BlockOn, Launch, Scratch, TestCluster, code, mini_raft, stderr, until};
 use crate::released::without_indexes;
 
 #[test]
@@ -41,4 +41,19 @@ fn large_values_are_sent_one_after_another() {
     until("some retries", || node.asked().len() > 6);
     let asked = node.asked();
     assert!(asked[1..].iter().all(|asked| asked.what == "PUT /v1/kv/a"), "{asked:?}");
+}
+
+/// Of several keys, others may have been written before the refusal.
+#[test]
+fn a_refusal_is_certain_for_a_single_key_and_never_blames_the_line() {
+    for (keys, expected) in [(&["a"][..], 3), (&["a", "b"], 4)] {
+        let acts = vec![ok(r#"{"items":[]}"#), problem(507, "quota_exceeded", "not_applied")];
+        let (url, _node) = fake(acts).block_on();
+        let file = Scratch::new("refused.json");
+        let items: Vec<_> = keys.iter().map(|key| json!({ "key": key, "value": "x" })).collect();
+        fs::write(file.path(), json!(items).to_string()).expect("a file");
+        let output = mini_raft(&["restore", file.path(), "--url", url.as_str()]).run();
+        assert_eq!(code(&output), expected, "{}", stderr(&output));
+        assert!(!stderr(&output).contains("--timeout"), "{}", stderr(&output));
+    }
 }

@@ -41,7 +41,7 @@ impl LostMajority {
             ),
             LostMajority::Unproven => format!(
                 "at least half of the voters that these nodes know have lost their disks. Unless the cluster has \
-                 other voters, nobody can be elected any more. {KEEP_THE_DISKS}. Start the nodes that do not answer, \
+                 other voters, nobody can be elected any more. {KEEP_THE_DISKS}. Start any nodes that do not answer, \
                  and ask again with the URLs of all your nodes in --url. If no more are left, follow \
                  docs/operations.md under \"If a majority of the disks is lost\", or under \"If a new cluster elects \
                  nobody\" if the cluster never took a write"
