@@ -136,7 +136,7 @@ async function* arrival() {
 
 /**
  * Returns two times since the request, in milliseconds. At `motion`, a timer of the animation or the program's
- * clock has advanced. At `click`, the menu of a server has opened, which is clicked in every frame.
+ * clock has advanced. At `click`, the strip of a server has opened, which is clicked in every frame.
  */
 async function firstVisit(url) {
   const network = await throughSlowNetwork(url);

@@ -153,6 +153,9 @@ pageTest("On a small laptop, Save as one file is in sight, whatever a hosted pag
   });
   for (const fragment of ["#s=default&t=320000", "#lesson=2.5", "#lesson=7.2", "#view=play"]) {
     await page.goto(`http://raft.example/${fragment}`);
+    // The page opens a link in its next frame, and that closes all dialogs.
+    await page.locator("[data-node]").first().waitFor();
+    await frame(page);
     if (fragment === "#view=play") {
       await page.getByRole("button", { name: "Teach by hand" }).click();
       await page.getByRole("button", { name: "Crash S1" }).click();

@@ -32,6 +32,20 @@ pageTest("A key that is held down switches once", AFTER_COMMIT, async ({ page })
   await paused(page);
 });
 
+pageTest("Enter held down on the theme's button changes the theme once", AFTER_COMMIT, async ({ page }) => {
+  await page.getByRole("button", { name: "Tools" }).click();
+  const theme = page.getByRole("button", { name: /^Theme/ });
+  await theme.focus();
+  await page.keyboard.down("Enter");
+  await frame(page);
+  const afterFirst = await theme.textContent();
+  await page.keyboard.down("Enter");
+  await page.keyboard.up("Enter");
+  await frame(page);
+  assert.equal(await theme.textContent(), afterFirst);
+  assert.ok(await theme.isVisible());
+});
+
 pageTest("A key that is held down goes on stepping and typing", AFTER_COMMIT, async ({ page }) => {
   await page.getByRole("button", { name: "Step forward" }).focus();
   for (const key of ["ArrowRight", "Enter", "n"]) {

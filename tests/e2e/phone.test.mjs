@@ -98,6 +98,8 @@ pageTest("A server's menu and the verdicts on a task are in sight", { ...PHONE, 
     await choose(page, node, "Time out");
     await page.locator(".lesson-next").tap();
     await says(page, verdict);
+    await frame(page);
+    await frame(page);
     assert.ok(await isInSight(page.locator(".lesson-state")), verdict);
     if (node === "node-0") assert.ok(await isInSight(page.locator('[data-sign="failed"]')), "the reason");
     await assertWhole(page);

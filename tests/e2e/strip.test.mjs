@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { accessibilityFindings, focusReaches, pageTest } from "./harness.mjs";
-import { becomes, cutIs, frame, isInSight, menu, pointOnLane, select, send, showMore, tapInSight } from "./page-actions.mjs";
+import { becomes, cutIs, frame, isInSight, menu, pointOnLane, select, send, showMore, switchView, tapInSight } from "./page-actions.mjs";
 
 const LAPTOP = { viewport: { width: 1366, height: 650 } };
 const PHONE = { viewport: { width: 360, height: 640 }, hasTouch: true, reducedMotion: "reduce" };
@@ -109,6 +109,10 @@ pageTest("Send, Split, Undo and Play close the strip, and leave the inspector op
 });
 
 pageTest("An action of the strip leads back to the story, unless the inspector's tab was chosen", { ...LAPTOP, fragment: RUN }, async ({ page }) => {
+  // An inspector that has opened by itself does not count as chosen after a visit to another view.
+  await select(page, "node-1");
+  await switchView(page, "Play");
+  await switchView(page, "Laboratory");
   await select(page, "node-3");
   assert.equal(await openTab(page), "tab-inspector");
   await button(strip(page), "Isolate").click();
@@ -176,6 +180,23 @@ pageTest("On a phone, a request that was sent closes the form, and a second pres
   assert.equal(await page.locator('[data-role="down"]').count(), 0);
 });
 
+pageTest("On a phone, a slow second tap on Send does not press Show me", { ...PHONE, fragment: "#lesson=0.7" }, async ({ page }) => {
+  await button(page, "Request").tap();
+  const [x, y] = await middleOf(button(page, "Send"));
+  // The taps carry their own times, so the speed of the machine does not matter.
+  const touch = await page.context().newCDPSession(page);
+  const began = Date.now() / 1_000;
+  for (const timestamp of [began, began + 0.4]) {
+    await touch.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x, y }], timestamp });
+    await touch.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [], timestamp: timestamp + 0.03 });
+    await button(page, "Send").waitFor({ state: "hidden" });
+    await frame(page);
+  }
+  const isOverShowMe = await page.evaluate(([x, y]) => document.elementFromPoint(x, y).textContent === "Show me", [x, y]);
+  assert.ok(isOverShowMe, "the second tap was at Show me, which still waits");
+  assert.ok(await button(page, "Show me").isEnabled());
+});
+
 pageTest("On a phone, the form hides neither the remark of a task nor its next card", { ...PHONE, fragment: "#lesson=0.7" }, async ({ page }) => {
   await button(page, "Request").tap();
   await tapInSight(button(page, "Send"));
@@ -189,6 +210,26 @@ pageTest("On a phone, the form hides neither the remark of a task nor its next c
   await button(page, "Send").waitFor();
   await button(page, "Back").tap();
   await page.locator(".opens-form[aria-expanded=false]").waitFor({ state: "attached" });
+});
+
+pageTest("On a phone, the reason why a request does not count is in sight", { ...PHONE, fragment: "#lesson=16.6" }, async ({ page }) => {
+  await select(page, "node-0");
+  await tapInSight(button(strip(page), "Transfer leadership"));
+  await tapInSight(button(page, "Request"));
+  await tapInSight(button(page, "Send"));
+  await tapInSight(page.locator(".lesson-next"));
+  const remark = page.locator(".lesson-help").getByText("You sent it before the goal above was reached");
+  await remark.waitFor();
+  await frame(page);
+  assert.ok(await isInSight(remark));
+});
+
+pageTest("On a phone held sideways, the strip stands beside the stage", { ...PHONE, viewport: { width: 640, height: 360 }, fragment: `${RUN}&view=play` }, async ({ page }) => {
+  await select(page, "node-0");
+  await frame(page);
+  const ring = await page.locator(".ring").boundingBox();
+  assert.ok((await strip(page).boundingBox()).x >= ring.x + ring.width - 1, "the strip covers the stage");
+  for (const action of await strip(page).getByRole("button").all()) assert.ok(await isInSight(action));
 });
 
 pageTest("On a laptop, the form hides no button of a task after a hint", { ...LAPTOP, fragment: "#lesson=11.5" }, async ({ page }) => {

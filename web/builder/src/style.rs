@@ -40,7 +40,7 @@ fn joined(style: &Path) -> Result<String> {
     let mut panels = files_in(style)?;
     panels.retain(|file| file.extension() == Some("css".as_ref()));
     panels.retain(|sheet| !first.contains(sheet) && !last.contains(sheet));
-    // As text, `stage.css` comes before `stage/menu.css`, which builds on it.
+    // As text, `stage.css` comes before `stage/strip.css`, which builds on it.
     panels.sort_by(|one, other| one.as_os_str().cmp(other.as_os_str()));
     let mut css = String::new();
     for sheet in first.iter().chain(&panels).chain(&last) {
@@ -98,7 +98,7 @@ mod tests {
     fn the_sheets_of_panels_come_between_the_shared_ones_and_lose_their_comments() {
         let style = env::temp_dir().join(format!("mini-raft-style-{}", process::id()));
         fs::create_dir_all(style.join("stage")).unwrap();
-        let names = [&FIRST[..], &["author.css", "stage.css", "stage/menu.css"], &LAST].concat();
+        let names = [&FIRST[..], &["author.css", "stage.css", "stage/strip.css"], &LAST].concat();
         for name in names.iter().chain(&[".stage.css.swp"]) {
             fs::write(style.join(name), format!("/* Why. */\n\n  {name}\n")).unwrap();
         }

@@ -16,12 +16,16 @@ const VANISHING: &str = ".lesson-buttons .primary, .course-next, #course button,
 /// The maximum time and distance between the taps of a double tap. Not every browser counts taps as it counts clicks.
 const DOUBLE_TAP_MS: f64 = 300.0;
 const DOUBLE_TAP_PX: f64 = 24.0;
+/// After *Send*, the main button or *Show me* comes to lie under the finger, so a slower second tap is held back too.
+const SEND: &str = ".request [type=submit]";
+const DOUBLE_TAP_ON_SEND_MS: f64 = 500.0;
 
 #[derive(Clone, Copy)]
 struct Click {
     at_ms: f64,
     position: Point,
     changes_page: bool,
+    is_send: bool,
 }
 
 thread_local! {
@@ -52,10 +56,13 @@ fn filter_click(event: &MouseEvent) {
         return;
     }
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let is_in =
+        |selector| target.as_ref().is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))));
     let click = Click {
         at_ms: event.time_stamp(),
         position: Point { x: f64::from(event.client_x()), y: f64::from(event.client_y()) },
-        changes_page: target.is_some_and(|target| matches!(target.closest(VANISHING), Ok(Some(_)))),
+        changes_page: is_in(VANISHING),
+        is_send: is_in(SEND),
     };
     let Some(first) = LAST_CLICK.get() else {
         LAST_CLICK.set(Some(click));
@@ -73,5 +80,6 @@ fn filter_click(event: &MouseEvent) {
 }
 
 fn is_double_tap(first: Click, second: Click) -> bool {
-    second.at_ms - first.at_ms < DOUBLE_TAP_MS && first.position.distance(second.position) < DOUBLE_TAP_PX
+    let limit_ms = if first.is_send { DOUBLE_TAP_ON_SEND_MS } else { DOUBLE_TAP_MS };
+    second.at_ms - first.at_ms < limit_ms && first.position.distance(second.position) < DOUBLE_TAP_PX
 }

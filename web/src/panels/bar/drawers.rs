@@ -20,7 +20,7 @@ pub struct Drawers {
 impl Drawers {
     /// The form hides what tells of a request, and the remarks of a lesson. So a request that was sent closes it, and so
     /// does the lesson's next page.
-    pub fn new() -> Drawers {
+    pub(crate) fn new() -> Drawers {
         let run = use_run();
         let form = RwSignal::new(false);
         let sent_requests = run.view(Refresh::Event, PageSession::sent_requests);

@@ -39,8 +39,8 @@ pub fn Network() -> impl IntoView {
                 <section><AddNode next=Signal::derive(move || view.read().nodes)/></section>
             </Show>
             <p class="note">
-                "To " <Term id="partition"/> " the network, draw a line across the stage or around some nodes. To isolate one node, use \
-                 its menu. To change one link, select it with a right click or the Menu key: the inspector shows its \
+                "To " <Term id="partition"/> " the network, draw a line across the stage or around some nodes. To isolate one node, \
+                 select it and choose “Isolate”. To change one link, select it with a right click or the Menu key: the inspector shows its \
                  settings. A tap selects a link too, and also cuts or heals it."
             </p>
         </div>

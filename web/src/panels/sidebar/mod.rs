@@ -51,7 +51,7 @@ fn Panels() -> impl IntoView {
             open.set(tab::EVENTS.to_owned());
         }
     });
-    let has_chosen_inspector = StoredValue::new(*open.read_untracked() == tab::INSPECTOR);
+    let has_chosen_inspector = StoredValue::new(false);
     follow_selection(open, has_chosen_inspector);
     let choose = Callback::new(move |name: &'static str| {
         has_chosen_inspector.set_value(name == tab::INSPECTOR);

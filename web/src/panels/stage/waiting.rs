@@ -150,7 +150,7 @@ fn menu_button(stack: Memo<Stack>) -> impl IntoView {
     }
 }
 
-/// The element of a message that has no pill. It lies on the button of the menu.
+/// The element of a message that has no pill. It lies on the button that opens the strip.
 fn stacked_message(WaitingMessage { id, style, .. }: WaitingMessage, area: Rectangle) -> impl IntoView {
     view! {
         <rect

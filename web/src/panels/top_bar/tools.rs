@@ -14,13 +14,14 @@ use crate::ui::{CloseButton, Glyph, Icon, InEnglish, TypeLogsButton, glossary_to
 /// The error message for an invalid seed.
 const SEED_RULE: &str = "A seed is a whole number from 0 to 18446744073709551615.";
 
-/// The button and its menu. A choice closes the menu, unless it has `data-repeats` because people press it again.
+/// The button and its menu. A choice closes the menu, unless people press it again.
 #[component]
 pub(super) fn Tools() -> impl IntoView {
     view! { <InEnglish><Menu/></InEnglish> }
 }
 
-/// The button *Tools* and its popover. A click on an item closes it, unless the item has `data-repeats`.
+/// The button *Tools* and its popover. A click on an item closes it, unless the item has `data-repeats` or
+/// changes the theme.
 #[component]
 fn Menu() -> impl IntoView {
     let shared = use_shared();
@@ -30,7 +31,7 @@ fn Menu() -> impl IntoView {
     let menu = NodeRef::<html::Div>::new();
     let close = move |event: MouseEvent| {
         let Some(target) = target_of(&event) else { return };
-        let closes_menu = target.matches("section > button:not([data-repeats])") == Ok(true);
+        let closes_menu = target.matches("section > button:not([data-repeats], .next-theme)") == Ok(true);
         if closes_menu && let Some(menu) = menu.get_untracked() {
             // This fails only if the menu is closed already.
             let _ = menu.hide_popover();
@@ -141,7 +142,7 @@ fn ThemeButton() -> impl IntoView {
         theme.set(ColourTheme::ALL[(here + 1) % ColourTheme::ALL.len()]);
     };
     view! {
-        <button type="button" title="As your system, light or dark" data-repeats="" on:click=next_theme>
+        <button type="button" class="next-theme" title="As your system, light or dark" on:click=next_theme>
             {move || format!("Theme: {}", theme.get().name())}
         </button>
     }

@@ -41,7 +41,7 @@ pub(super) fn before_first_move(world: &World, has_moves: bool) -> [String; 2] {
                 leader = leader.id(),
                 term = leader.current_term()
             ),
-            tr!("Or choose “Heartbeat” in its menu, and deliver each message yourself."),
+            tr!("Or select it, choose “Heartbeat”, and deliver each message yourself."),
         ],
         None => [
             tr!("Nothing happens until you say so. Select a server, and make it the leader."),
@@ -155,10 +155,12 @@ impl Ended<'_> {
         } else if world.flights().any(Flight::held) {
             match self.made {
                 Made::Deliver(_) => "",
-                _ => t!("Select a message to deliver it, now or later. If it has no ⋯, a menu opens first."),
+                _ => t!(
+                    "Select a message to deliver it, now or later. If it has no ⋯, its actions appear first."
+                ),
             }
         } else if world.leader().is_some() {
-            t!("No message waits. To send again, choose “Heartbeat” in the leader's menu.")
+            t!("No message waits. To send again, select the leader and choose “Heartbeat”.")
         } else {
             t!("No message waits. Select a server to let its timer run out.")
         }

@@ -1,4 +1,4 @@
-//! The view model of the links. The nodes and their menus are in `cluster_view`, because the keys and other panels
+//! The view model of the links. The nodes and their actions are in `cluster_view`, because the keys and other panels
 //! need them, too.
 
 use crate::cluster_view::nodes::{LaneView, StageView};

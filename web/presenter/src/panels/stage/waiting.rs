@@ -22,7 +22,7 @@ const ARROW_WIDTH: f64 = 1.1;
 const COUNT_WIDTH: f64 = 1.1;
 /// The gap between two messages, and around a stack, in CSS pixels.
 const GAP: f64 = 1.0;
-/// The number of messages of one link that are drawn. Its menu has all.
+/// The number of messages of one link that are drawn. Its strip has all.
 const STACK_MAX: usize = 3;
 /// The parts of its link at which a stack may stand, the best first. Beyond the middle, it is nearer to its receiver.
 const ALONG: [f64; 11] = [0.55, 0.65, 0.45, 0.75, 0.35, 0.85, 0.25, 0.95, 0.15, 1.05, 0.05];
@@ -34,15 +34,15 @@ const NEAR_ASIDES: usize = 3;
 /// How much a stack shows, from the least to the most.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Form {
-    /// Its sender and its receiver, so that it may stand away from its link. A click opens its menu.
+    /// Its sender and its receiver, so that it may stand away from its link. A click opens its strip.
     Ends,
     /// The same with a word for its latest message.
     EndsAndWord,
-    /// A word for its latest message. A click opens its menu.
+    /// A word for its latest message. A click opens its strip.
     Word,
-    /// That word, and the button of its menu.
+    /// That word, and the button of its strip.
     ShortPill,
-    /// This number of its latest messages in full, and the button of its menu.
+    /// This number of its latest messages in full, and the button of its strip.
     Pills(usize),
 }
 
@@ -76,7 +76,7 @@ pub struct Stack {
     pub area: Rectangle,
     /// The messages that a click delivers: the latest ones, or none where room is short.
     pub pills: Vec<(WaitingMessage, Rectangle)>,
-    /// The button that opens the menu of all, with its words.
+    /// The button that opens the strip of all, with its words.
     pub menu: (String, Rectangle),
     /// The direction of the link, in degrees.
     pub angle: f64,
@@ -142,7 +142,7 @@ pub fn stacks(links: &[WaitingLink], geometry: &Geometry, taken: &[Rectangle]) -
     placed
 }
 
-/// Returns a line for each stack that has no room to say what waits in it. On paper, nobody can open its menu.
+/// Returns a line for each stack that has no room to say what waits in it. On paper, nobody can open its strip.
 pub fn footnotes(stacks: &[Stack]) -> Vec<String> {
     let mut lines = Vec::new();
     for Stack { link, .. } in stacks.iter().filter(|stack| stack.form == Form::Ends) {
@@ -153,7 +153,7 @@ pub fn footnotes(stacks: &[Stack]) -> Vec<String> {
 }
 
 impl Stack {
-    /// Returns a stack around the origin: its pills below each other, and the menu's button to the right of the last.
+    /// Returns a stack around the origin: its pills below each other, and the strip's button to the right of the last.
     fn new(link: &WaitingLink, geometry: &Geometry, form: Form) -> Stack {
         let font_scale = if geometry.is_narrow() { 1.0 } else { WIDE_FONT_SCALE };
         let font = TEXT_SIZE * geometry.text_scale() * font_scale;
@@ -247,7 +247,7 @@ fn pill_width(words: &str, font: f64) -> f64 {
     font * text_width(words) + ARROW_WIDTH * pill_height(font)
 }
 
-/// Returns the words and the width of the button that opens a link's menu. The `hidden` messages have no pills.
+/// Returns the words and the width of the button that opens a link's strip. The `hidden` messages have no pills.
 fn menu_button(link: &WaitingLink, form: Form, hidden: &[WaitingMessage], font: f64) -> (String, f64) {
     let height = pill_height(font);
     let Some((latest, older)) = hidden.split_last() else { return ("⋯".to_owned(), height) };
