@@ -89,7 +89,7 @@ pageTest("The inspector says why a message was lost, and what cut its link", AFT
   await inspectorSays(page, "because the link is cut");
   await inspector(page).getByText("Safety never depends on the network").waitFor();
   await inspector(page).getByRole("button", { name: `${name} is cut off.` }).first().click();
-  await inspector(page).getByText("It began by hand, or with a step of the scenario.").waitFor();
+  await inspector(page).getByText("No server began this. You or the scenario did.").waitFor();
 });
 
 pageTest("The inspector says which nodes the vote requests of an isolated node did not reach", FAST, async ({ page }) => {

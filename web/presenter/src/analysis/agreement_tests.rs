@@ -166,7 +166,11 @@ impl<'a> Screen<'a> {
                 let Some(note) = self.logs.notes.get(voter.0 as usize).cloned() else { continue };
                 if matches!(note.news, Some(LogNews::Voted { candidate, is_granted: false, .. }) if candidate == node)
                 {
-                    self.agree("reason in the logs", why == NoVote::MoreUpToDate, &note);
+                    self.agree(
+                        "reason in the logs",
+                        matches!(why, NoVote::MoreUpToDate | NoVote::Longer),
+                        &note,
+                    );
                 }
             }
         }
@@ -184,7 +188,7 @@ impl<'a> Screen<'a> {
         if count.of == Voters::All && matches!(commit_of(world, entry.id()), Commit::Counting(_)) {
             let answer = self.answers(Selection::Entry { node: node.0, index }, false);
             let counted = match yes.len() {
-                0 => "counts no copy of entry".to_owned(),
+                0 => "knows of no voter that has entry".to_owned(),
                 copies => format!("counts {copies} cop"),
             };
             let names_holders = yes.is_empty() || answer.contains(&format!("(on {})", text::names(&yes)));

@@ -48,6 +48,8 @@ pub enum Vote {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum NoVote {
     MoreUpToDate,
+    /// Its log is longer, but less up-to-date. Only a run that compares the lengths alone has this.
+    Longer,
     AlreadyVoted,
     LaterTerm,
     HasLeader,
@@ -81,6 +83,7 @@ pub struct Elected {
 impl From<VoteRefusal> for NoVote {
     fn from(why: VoteRefusal) -> NoVote {
         match why {
+            VoteRefusal::LogNotUpToDate { ours, theirs } if ours < theirs => NoVote::Longer,
             VoteRefusal::LogNotUpToDate { .. } => NoVote::MoreUpToDate,
             VoteRefusal::AlreadyVoted { .. } => NoVote::AlreadyVoted,
             VoteRefusal::StaleTerm { .. } => NoVote::LaterTerm,

@@ -40,13 +40,13 @@ pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> S
         LogNews::Refused { leader, .. } => tr!("{node} lacks this entry of {leader}, and refuses."),
         LogNews::Matched { leader, .. } => tr!("{node} agrees with {leader} here, and accepts."),
         LogNews::Replaced { leader, .. } => tr!("{node} took the entries of {leader} instead."),
-        LogNews::Voted { candidate, is_granted, pre_vote, .. } => {
-            vote::comparison(node, candidate, is_granted, pre_vote)
+        LogNews::Voted { candidate, is_granted, pre_vote, ours, theirs, .. } => {
+            vote::comparison(node, candidate, vote::Answer { is_granted, pre_vote }, ours > theirs)
         }
         LogNews::UnsyncedVote(candidate) => {
             tr!("{node} votes for {candidate}, but that is not on disk yet.")
         }
-        LogNews::Installed(last) => tr!("{node} caught up with the leader’s snapshot 1–{last}."),
+        LogNews::Installed(last) => tr!("{node} installed the leader’s snapshot 1–{last}."),
         LogNews::Skipped(_) => tr!("{node} skips this snapshot: it brings nothing new."),
         LogNews::CommittedLate { entry, successor } => {
             tr!("{node} committed {entry}, after {successor} was elected.", entry = name(entry))
@@ -136,8 +136,8 @@ pub fn not_counted(leader: &str, known: &KnownCopies) -> String {
     let EntryId { index, term } = known.entry;
     let copies = total(&known.counts);
     trn!(
-        "{leader} knows of 1 copy of entry {index}, but does not commit it: it is from the old term {term}.",
-        "{leader} knows of {copies} copies of entry {index}, but does not commit it: it is from the old term {term}.",
+        "{leader} knows of 1 copy of entry {index}, but does not commit it, because it is from the old term {term}.",
+        "{leader} knows of {copies} copies of entry {index}, but does not commit it, because it is from the old term {term}.",
         copies
     )
 }
@@ -160,9 +160,9 @@ pub fn risk(fate: &Fate) -> String {
             let threat = threat(*node, fate.back);
             return match voters.len() {
                 // Translators: Here and below, {threat} is a whole sentence: "node-2 could still replace it."
-                0 => tr!("Yes. {threat} That server does not have the entry, and its own vote is enough."),
+                0 => tr!("Yes. {threat} {node} does not have the entry, and its own vote is enough."),
                 _ => tr!(
-                    "Yes. {threat} That server does not have the entry, and {voters} would vote for it.",
+                    "Yes. {threat} {voters} would vote for {node}, which does not have the entry.",
                     voters = names(voters)
                 ),
             };

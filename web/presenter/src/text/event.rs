@@ -53,7 +53,7 @@ fn sentence(event: &Event) -> Sentence {
         EventKind::Append { entries: appended } => match &appended[..] {
             [] => plain(tr!("{node} appends nothing")),
             [one] => plain(tr!(
-                "{node} puts entry {index} ({content}) into its log",
+                "{node} puts “{content}” into its log, as entry {index}",
                 index = one.index,
                 content = payload_label(&one.payload)
             )),
@@ -71,7 +71,7 @@ fn sentence(event: &Event) -> Sentence {
         EventKind::Commit { index } => plain(tr!("{node} marks its log as committed up to entry {index}")),
         EventKind::Apply { entry, outcome: returned, .. } => detailed(
             tr!(
-                "{node} applies entry {index} ({content})",
+                "{node} applies entry {index}, which is “{content}”",
                 index = entry.index,
                 content = payload_label(&entry.payload)
             ),
@@ -169,7 +169,7 @@ fn dropped(from: &Endpoint, to: &Endpoint, payload: &NetworkPayload, why: DropRe
     };
     let reason = match why {
         DropReason::Lost => t!("the network loses it by chance"),
-        DropReason::ByHand => t!("it is dropped on purpose"),
+        DropReason::ByHand => t!("you or the scenario dropped it"),
         DropReason::Cut | DropReason::Down | DropReason::Full => drop_reason(why),
     };
     because(capital(tr!("{message} does not reach {to}")), reason)
@@ -202,8 +202,9 @@ fn returned(
     served_by: Option<(NodeId, Index)>,
 ) -> Sentence {
     match (result, served_by) {
+        // For a repeated request, the index is that of the repeat, which has changed nothing.
         (Ok(Outcome::Done), Some((server, index))) => {
-            plain(tr!("{server} has carried out {request} (entry {index})"))
+            plain(tr!("{server} has applied entry {index}, and confirms {request}"))
         }
         (Ok(returned), Some((server, _))) => {
             detailed(tr!("{server} has answered {request}"), unusual_outcome(returned))
@@ -393,7 +394,7 @@ fn sides(groups: &[Vec<Target>]) -> String {
         _ if groups.iter().all(|group| group.len() < 2) => tr!("all links are cut"),
         [servers] => tr!("only the links among {servers} work"),
         _ => tr!(
-            "only the links within each side work ({sides})",
+            "messages pass only within each of its parts ({sides})",
             sides = sides.join(t!("between the sides of a split" => "; "))
         ),
     }
@@ -508,7 +509,7 @@ mod tests {
         );
         assert_eq!(
             split(&[&[0], &[1, 2], &[3]]),
-            "The network is split. Only the links within each side work (node-0; node-1 and node-2; node-3)."
+            "The network is split. Messages pass only within each of its parts (node-0; node-1 and node-2; node-3)."
         );
     }
 }

@@ -100,7 +100,7 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
             if *verified == Index::ZERO {
                 return plain(brief);
             }
-            detailed(brief, tr!("It takes the two logs to be equal up to entry {verified}."))
+            detailed(brief, tr!("It confirms the leader’s log up to entry {verified}."))
         }
         Fact::AppendRefused { leader, prev_log, our_term, conflict_index } => {
             let index = prev_log.index;
@@ -194,7 +194,9 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
             index = last_included.index
         )),
         Fact::ReadRefused { .. } => because(tr!("{node} refuses a read"), t!("it is not the leader")),
-        Fact::ReadGivenUp { .. } => because(tr!("{node} gives up a read"), t!("no leader has confirmed it")),
+        Fact::ReadGivenUp { .. } => {
+            because(tr!("{node} gives up a read"), t!("it has not heard enough from a leader"))
+        }
         Fact::ReadWaitsForCommit { .. } => {
             plain(tr!("{node} lets a read wait until it has committed an entry of its own term"))
         }
@@ -203,7 +205,7 @@ pub(super) fn fact(node: NodeId, fact: &Fact) -> Sentence {
             plain(tr!("{node} lets a read wait until it has applied entry {read_index}"))
         }
         Fact::ReadConfirmed { confirmed_by, .. } if confirmed_by.is_empty() => {
-            plain(tr!("{node} answers a read without asking another server"))
+            plain(tr!("{node} answers a read without waiting for another server"))
         }
         Fact::ReadConfirmed { confirmed_by, .. } => detailed(
             tr!("{node} answers a read"),
@@ -299,8 +301,8 @@ fn commit_learnt(node: NodeId, to: Index, leader_commit: Index, verified: Index)
     // Only a run without the rule commits further than the logs are known to match.
     if to > verified {
         return detailed(
-            tr!("{node} takes its log to be committed up to entry {to}"),
-            tr!("But the leader's message does not show that the logs match that far."),
+            tr!("{node} marks its entries up to {to} as committed"),
+            tr!("But it has not checked that they are the same as the leader's."),
         );
     }
     let brief = tr!("{node} learns that its log is committed up to entry {to}");
@@ -318,7 +320,7 @@ fn configuration_in_use(node: NodeId, index: Index, configuration: &Configuratio
     let brief = if index == Index::ZERO {
         tr!("{node} uses the list of members with which it began")
     } else {
-        tr!("{node} uses the list of members in entry {index}")
+        tr!("{node} uses the list of members as of entry {index}")
     };
     let count = configuration.voters().len();
     if count == 0 {

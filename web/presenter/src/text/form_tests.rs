@@ -88,6 +88,18 @@ fn no_sentence_has_an_empty_slot_or_a_chain_of_colons() {
 }
 
 #[test]
+fn a_sentence_says_what_a_server_does_without_the_rule() {
+    for (rule, words) in [
+        (Rule::ConflictRemoved, "keeps its conflicting entry"),
+        (Rule::LogUpToDateTerm, "its own log is longer"),
+    ] {
+        let mut faults = Faults::default();
+        faults.read_run(&stored(rule, Aim::Law).expect("a counterexample"));
+        assert!(faults.shapes.iter().any(|text| text.contains(words)), "{rule:?}: {words}");
+    }
+}
+
+#[test]
 fn each_kind_of_fault_is_noticed() {
     for text in [
         "Its log ends with nothing.",
@@ -109,9 +121,9 @@ impl Faults {
         let mut count = 0;
         loop {
             for event in sample.events.range(count..) {
-                // The content of an entry, which stands in brackets, makes no new kind.
+                // The content of an entry, which stands in quotation marks, makes no new kind.
                 let sentence = super::event(event);
-                if seen.insert(shape(sentence.split(" (").next().unwrap_or_default())) {
+                if seen.insert(shape(sentence.split(['(', '“']).next().unwrap_or_default())) {
                     self.read_inspectors(scenario, &sample, event);
                 }
             }

@@ -58,7 +58,7 @@ pub(super) fn asks_for_read_index(follower: impl Display, leader: impl Display) 
 fn reply(from: &Endpoint, client: &str, answer: &ClientAnswer) -> String {
     match answer {
         ClientAnswer::Done { outcome: Outcome::Done, index } => {
-            tr!("{from} tells {client} that the request is carried out (entry {index}).")
+            tr!("{from} has applied entry {index}, and tells {client} that the request is carried out.")
         }
         ClientAnswer::Done { outcome: returned, .. } => sentences([
             tr!("{from} tells {client} the result of the request."),

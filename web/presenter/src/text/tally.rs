@@ -96,19 +96,18 @@ pub fn so_far(candidate: impl Display, count: usize, needed: usize) -> String {
 /// Says how many votes or pre-votes a candidate has counted. While the members change, as many as `needed` may still be
 /// too few, so it never says that they are enough.
 pub(super) fn counted(votes: u32, needed: u32, pre_vote: bool) -> String {
-    match (votes < needed, pre_vote) {
-        (true, false) => tr!("It has {votes} of the {needed} votes that it needs."),
-        (true, true) => tr!("It has {votes} of the {needed} pre-votes that it needs."),
-        (false, false) => trn!(
-            "It now has 1 vote, and needs at least {needed}.",
-            "It now has {votes} votes, and needs at least {needed}.",
-            votes
-        ),
-        (false, true) => trn!(
+    if pre_vote {
+        trn!(
             "It now has 1 pre-vote, and needs at least {needed}.",
             "It now has {votes} pre-votes, and needs at least {needed}.",
             votes
-        ),
+        )
+    } else {
+        trn!(
+            "It now has 1 vote, and needs at least {needed}.",
+            "It now has {votes} votes, and needs at least {needed}.",
+            votes
+        )
     }
 }
 

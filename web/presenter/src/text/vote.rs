@@ -111,6 +111,7 @@ pub fn briefly(why: NoVote, count: usize) -> Option<String> {
         NoVote::MoreUpToDate => {
             trn!("1 voter is more up-to-date.", "{count} voters are more up-to-date.", count)
         }
+        NoVote::Longer => trn!("1 voter has a longer log.", "{count} voters have longer logs.", count),
         NoVote::AlreadyVoted => {
             trn!("1 voter has already voted.", "{count} voters have already voted.", count)
         }
@@ -153,6 +154,7 @@ fn missing_because(why: NoVote, voters: &[NodeId]) -> String {
 fn shared_reason(why: NoVote, count: usize) -> Option<String> {
     Some(match why {
         NoVote::MoreUpToDate => trn!("its log is more up-to-date", "their logs are more up-to-date", count),
+        NoVote::Longer => trn!("its log is longer", "their logs are longer", count),
         NoVote::AlreadyVoted => trn!("it has already voted", "they have already voted", count),
         NoVote::LaterTerm => trn!("it is in a later term", "they are in a later term", count),
         NoVote::HasLeader => {
@@ -166,7 +168,9 @@ fn shared_reason(why: NoVote, count: usize) -> Option<String> {
 
 /// Like [`missing`], for a card that has room for counts but not for names. It gives only the reasons that last.
 pub fn missing_briefly(missing: &Missing) -> Vec<String> {
-    let lasting = missing.iter().filter(|(why, _)| matches!(why, NoVote::MoreUpToDate | NoVote::CutOff));
+    let lasting = missing
+        .iter()
+        .filter(|(why, _)| matches!(why, NoVote::MoreUpToDate | NoVote::Longer | NoVote::CutOff));
     lasting.filter_map(|(why, voters)| briefly(*why, voters.len())).collect()
 }
 
@@ -243,10 +247,10 @@ pub(super) fn reason(voter: NodeId, why: &VoteRefusal) -> String {
             tr!("it has already voted for {voted_for} in this term")
         }
         VoteRefusal::StaleTerm { current_term } => tr!("it has already reached term {current_term}"),
-        VoteRefusal::LeaderAlive { leader } if leader == voter => tr!("it is the leader itself"),
+        VoteRefusal::LeaderAlive { leader } if leader == voter => tr!("it still leads"),
         VoteRefusal::LeaderAlive { leader } => tr!("it has just heard from its leader, {leader}"),
         VoteRefusal::LeaseKept { .. } => tr!("it has promised a leader to ignore candidates for now"),
-        VoteRefusal::LostDisk => tr!("it lost its disk and may have voted for somebody else"),
+        VoteRefusal::LostDisk => tr!("it lost its disk, and so forgot whether it has voted"),
     }
 }
 
@@ -270,9 +274,13 @@ pub(super) fn both_logs(voter: NodeId, candidate: NodeId, ours: EntryId, theirs:
     )
 }
 
-/// Says what a voter has answered after it compared two logs. The winner's log may have grown since.
-pub fn comparison(voter: NodeId, candidate: NodeId, is_granted: bool, pre_vote: bool) -> String {
-    match (is_granted, pre_vote) {
+/// Says what a voter has answered after it compared two logs. `is_ahead` means that its own was more up-to-date. The
+/// winner's log may have grown since.
+pub(super) fn comparison(voter: NodeId, candidate: NodeId, answer: Answer, is_ahead: bool) -> String {
+    match (answer.is_granted, answer.pre_vote) {
+        // Only a run that leaves out a rule about logs has these two.
+        (false, _) if !is_ahead => tr!("{voter} refused {candidate}: its own log was longer."),
+        (true, _) if is_ahead => tr!("{voter} said yes to {candidate}, whose log was less up-to-date."),
         (false, _) => tr!("{voter} refused {candidate}: its own log was more up-to-date."),
         (true, false) => tr!("{voter} voted for {candidate}, whose log was at least as up-to-date."),
         (true, true) => tr!("{voter} would vote for {candidate}, whose log was at least as up-to-date."),

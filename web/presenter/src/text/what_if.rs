@@ -34,8 +34,10 @@ pub fn ballot(ballot: &Ballot) -> String {
     let granted = ballot.granted();
     let answer = match (ballot.standing, ballot.could_win) {
         (Eligibility::Leads, true) => t!("It is the leader, and could win again."),
-        (Eligibility::Leads, false) => t!("It is the leader, but would not win again."),
-        (_, true) => t!("Yes, if it asked now and the voters ignored any current leader."),
+        (Eligibility::Leads, false) => t!("It is the leader, but would lose an election now."),
+        (_, true) => {
+            t!("Yes, once the voters hear from no leader.")
+        }
         (_, false) => t!("could it win?" => "No."),
     };
     let count = granted.len();
@@ -69,7 +71,7 @@ pub fn once_back(world: &World, machine: &Machine) -> String {
     match win_once_back(world, machine) {
         Some((Back::Links, _)) => tr!("It could win once the links heal."),
         Some((Back::Itself, _)) => tr!("It could win once it is back."),
-        Some((Back::All, _)) => tr!("It could win once all are back."),
+        Some((Back::All, _)) => tr!("It could win once enough servers are back."),
         None => String::new(),
     }
 }
@@ -88,7 +90,7 @@ pub fn crash_loss(loss: &CrashLoss, may_cite_rule: bool) -> String {
         all.push(format!("It would go back from term {term} to term {kept}, which its disk still has."));
     }
     if let Some((first, last)) = loss.returns {
-        all.push(format!("It would get back its old {}, which it has just removed.", entries(first, last)));
+        all.push(format!("Its disk still has its old {}, which would come back.", entries(first, last)));
     }
     if all.is_empty() {
         return "Nothing that it must remember. Its term, its vote and its log are on its disk. After a restart, it \
@@ -96,7 +98,7 @@ pub fn crash_loss(loss: &CrashLoss, may_cite_rule: bool) -> String {
             .to_owned();
     }
     if may_cite_rule {
-        all.push("No other server relies on this, because it promises only what is on its disk.".to_owned());
+        all.push("That does no harm, because it has confirmed only what is on its disk.".to_owned());
     }
     sentences(all)
 }
@@ -143,7 +145,7 @@ mod tests {
         assert_eq!(
             crash_loss(&loss, true),
             "It would lose entries 5 to 6, which are not on its disk yet. It would forget its vote in term 4. \
-             No other server relies on this, because it promises only what is on its disk."
+             That does no harm, because it has confirmed only what is on its disk."
         );
         assert!(crash_loss(&CrashLoss::default(), true).starts_with("Nothing that it must remember"));
     }

@@ -172,11 +172,8 @@ fn acknowledgement(Delivery { before, facts, .. }: &Delivery, outcome: AppendOut
 fn hint(leader: &Node<Switchable>, conflict_term: Option<Term>) -> Hint {
     let Some(term) = conflict_term else { return Hint::Shorter };
     let log = leader.log();
-    if log.iter_from(log.first_index()).any(|entry| entry.term == term) {
-        Hint::SharedTerm(term)
-    } else {
-        Hint::ForeignTerm(term)
-    }
+    let is_in_log = log.iter_from(log.first_index()).any(|entry| entry.term == term);
+    if is_in_log || log.snapshot_id().term == term { Hint::SharedTerm(term) } else { Hint::ForeignTerm(term) }
 }
 
 /// Returns the line for the read that waits, if this reply counts for it.

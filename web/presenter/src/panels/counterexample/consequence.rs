@@ -37,9 +37,10 @@ pub(super) fn behaviour(rule: Rule, node: &str) -> [String; 2] {
         Rule::MatchingKept => {
             [String::new(), tr!("{node} keeps the entries that do not contradict the leader's.")]
         }
-        Rule::FollowerCommitBounded => {
-            [String::new(), tr!("{node} commits only as far as the logs are known to be the same.")]
-        }
+        Rule::FollowerCommitBounded => [
+            String::new(),
+            tr!("{node} marks as committed only the entries that it has compared with the leader's."),
+        ],
         Rule::MatchIsProven => [String::new(), tr!("{node} counts only the copies that were confirmed.")],
         Rule::MatchIsCompared => {
             [String::new(), tr!("{node} confirms only the entries that it has compared with the leader's.")]
@@ -66,6 +67,10 @@ pub(super) fn behaviour(rule: Rule, node: &str) -> [String; 2] {
         Rule::ReadNeedsLaterRound => {
             [tr!("{node} confirms a read with answers that are older than the read."), asks]
         }
+        Rule::LeaseWithinDrift => [
+            tr!("{node} trusts its lease for as long as if all clocks ran at the same speed."),
+            tr!("{node} ends its lease earlier, because other clocks may run faster."),
+        ],
         Rule::LeaseEndsWithTransfer => [String::new(), asks],
         Rule::SnapshotForLackingStart => {
             [tr!("{node} sends only a heartbeat to a follower that needs its snapshot."), String::new()]
@@ -82,9 +87,12 @@ pub(super) fn behaviour(rule: Rule, node: &str) -> [String; 2] {
             [String::new(), tr!("{node} counts only the voters.")]
         }
         Rule::AnswersOfThisMembership => [tr!("{node} treats an old answer as a new one."), String::new()],
-        Rule::LearnersVoteWhenAsked => {
-            [tr!("{node} does not answer a candidate, because its own log gives it no vote."), String::new()]
-        }
+        Rule::LearnersVoteWhenAsked => [
+            tr!(
+                "{node} does not answer a candidate, because its own list of members says that it has no vote."
+            ),
+            String::new(),
+        ],
         Rule::SnapshotCarriesSessions => [
             tr!("{node} has a snapshot that does not say which requests are done."),
             tr!("{node} has a snapshot that says which requests are done."),
@@ -178,7 +186,7 @@ pub(super) fn consequence(rule: Rule) -> &'static str {
             t!("The follower thinks that its own old entry is the one that the leader has committed.")
         }
         Rule::MatchIsProven | Rule::MatchIsCompared => {
-            t!("The leader counts copies that do not exist.")
+            t!("The leader believes that a follower has an entry which it lacks.")
         }
         Rule::CommitMajority => t!("The other servers can elect a leader that has never seen the entry."),
         Rule::CommitOnlyCurrentTerm => {
@@ -208,7 +216,9 @@ pub(super) fn consequence(rule: Rule) -> &'static str {
         Rule::SnapshotNeverGoesBack => {
             t!("A late snapshot undoes commands that the server has already applied.")
         }
-        Rule::SnapshotForLackingStart => t!("The follower stays behind until somebody writes again."),
+        Rule::SnapshotForLackingStart => {
+            t!("So the follower stays behind until a client sends another change.")
+        }
         Rule::TransferSkipsPreVote => {
             t!("The voters still hear the old leader, so they refuse its successor.")
         }

@@ -94,7 +94,7 @@ pub struct Why {
 pub struct Section {
     /// The title: `On disk`.
     pub title: &'static str,
-    /// A short note, which may be empty: `node by node`.
+    /// A short note, which may be empty: `server by server`.
     pub note: &'static str,
     pub fields: Vec<FieldView>,
 }
@@ -127,7 +127,7 @@ pub struct PeerRow {
     pub next_index: u64,
     /// `match_index` of Figure 2.
     pub match_index: u64,
-    /// What is unusual about the leader's messages to it: `gets a snapshot`. Mostly empty.
+    /// What is unusual about the leader's messages to it: `needs a snapshot`. Mostly empty.
     pub note: String,
 }
 

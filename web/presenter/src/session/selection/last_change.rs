@@ -102,7 +102,7 @@ mod tests {
             (leader, FieldName::NextIndex(follower.0), "matches its own up to entry 2"),
             (follower, FieldName::CurrentTerm, "term 1"),
             (follower, FieldName::VotedFor, &format!("votes for {leader} in term 1")),
-            (follower, FieldName::Log, "puts entry 2 (city = Oslo) into its log"),
+            (follower, FieldName::Log, "puts “city = Oslo” into its log, as entry 2"),
             (follower, FieldName::CommitIndex, "learns that its log is committed up to entry 2"),
         ];
         for (node, name, part) in asked {

@@ -396,7 +396,8 @@ fn figure_8_offers_the_move_after_which_the_leader_knows_of_three_copies() {
     let mut broken = without("commit-only-current-term");
     make(&mut broken, TO_C);
     let linked = opened(Msg::OpenLink("#s=paper_figure8_e&t=118000".to_owned()));
-    let not_yet = "S1 knows of 3 copies of entry 2, but does not commit it: it is from the old term 2.";
+    let not_yet =
+        "S1 knows of 3 copies of entry 2, but does not commit it, because it is from the old term 2.";
     let too_early = "S1 knows of 3 copies of entry 2, and commits it. This rule is left out: A leader counts replicas \
                      only of entries of its own term.";
     for (mut session, expected) in [(at_c(), not_yet), (linked, not_yet), (broken, too_early)] {

@@ -50,7 +50,7 @@ pub(super) fn words(check: AppendCheck, sign: Sign, ends @ (leader, follower): E
         }
         AppendCheck::Commits { from, to } => {
             let values = if to > from {
-                tr!("It learns that entries up to {to} are committed.")
+                tr!("It marks its entries up to {to} as committed.")
             } else {
                 tr!("It learns of no new commit.")
             };
@@ -79,6 +79,11 @@ fn changed(change: LogChange, (leader, follower): Ends) -> String {
             Some(new) => tr!("{follower} replaces its {removed} with the leader’s {new}."),
             None => tr!("{follower} removes its {removed}."),
         }
+    } else if let Some((ours, _)) = change.conflict {
+        tr!(
+            "{follower} keeps its conflicting entry {index}, because this run leaves out a rule.",
+            index = ours.index
+        )
     } else if let Some(new) = added {
         tr!("{follower} accepts {new} from {leader}.")
     } else if let Some(entries) = change.kept.map(range) {

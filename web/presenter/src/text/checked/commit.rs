@@ -38,7 +38,7 @@ pub(super) fn words(
             let words = copies.as_ref().map(|copies| {
                 let EntryId { index, term } = copies.entry;
                 let values = if term == *own_term {
-                    tr!("Entry {index} is from term {term}, which it leads.")
+                    tr!("Entry {index} is from term {term}, the leader's current term.")
                 } else {
                     tr!("Entry {index} is from term {term}, but it leads term {own_term}.")
                 };
@@ -66,7 +66,9 @@ fn accepted(news: Acknowledgement, (follower, leader): Ends) -> Words {
             tr!("{follower} refused, so next_index falls from {from} to {to}.")
         }
         Acknowledgement::Known(Index::ZERO) => tr!("{follower} confirms no entry."),
-        Acknowledgement::Known(index) => tr!("It knew already that {follower} has entry {index}."),
+        Acknowledgement::Known(index) => {
+            tr!("{follower} confirms entry {index}, but match_index does not rise.")
+        }
         Acknowledgement::OutdatedRefusal => tr!("{follower} refused, but next_index does not fall."),
     };
     let outcome = match news {
@@ -76,14 +78,13 @@ fn accepted(news: Acknowledgement, (follower, leader): Ends) -> Words {
                 tr!("The log of {follower} is shorter, so {leader} tries again from entry {to}.")
             }
             Some(Hint::SharedTerm(term)) => tr!(
-                "Both have entries of term {term}. {leader} tries again from entry {to}, just after its last one of \
-                 that term."
+                "The conflict is in term {term}. {leader} has that term too, and tries again just after it, from entry {to}."
             ),
             Some(Hint::ForeignTerm(term)) => tr!(
                 "{leader} has no entry of term {term}, so it skips that whole term, and tries again from entry {to}."
             ),
         },
-        _ => tr!("{leader} learns only that {follower} still answers."),
+        _ => tr!("{leader} hears from {follower}, but learns nothing new about its log."),
     };
     (t!("Are more entries confirmed?"), values, outcome)
 }

@@ -96,8 +96,8 @@ pub(super) fn words(check: &RequestCheck, sign: Sign, (from, to): Ends, servers:
         ),
         RequestCheck::IsDone { ref answer, ref end, ref next } => {
             let values = match answer {
-                ClientAnswer::Done { index, .. } => tr!("{from} did it, at index {index} of the log."),
-                ClientAnswer::NotLeader { .. } => tr!("{from} is not the leader."),
+                ClientAnswer::Done { .. } => tr!("{from} sends the result."),
+                ClientAnswer::NotLeader { .. } => tr!("{from} has refused it."),
                 ClientAnswer::Unknown => tr!("{from} cannot tell."),
             };
             let outcome = match (end, next) {

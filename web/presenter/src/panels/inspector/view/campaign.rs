@@ -48,14 +48,12 @@ fn replies(round: &Round, pre_vote: bool, is_over: bool) -> String {
     let count = counted.len();
     let voters = text::names(&counted);
     let Some(needed) = round.needed else {
-        return format!(
-            "It became a candidate at {at}. A candidate asks the others only once its own vote is on its disk."
-        );
+        return format!("It became a candidate at {at}. Its own vote counts only once it is on its disk.");
     };
     let votes = if pre_vote { "pre-votes" } else { "votes" };
     let mut all = vec![format!("At {at} it asked for {votes}.")];
     if is_over {
-        all.push(format!("It got {count} ({voters}), and needed {needed}."));
+        all.push(format!("It got {count} ({voters}), and needed at least {needed}."));
         if count >= needed {
             all.push(text::TWO_MAJORITIES.to_string());
         }
@@ -155,7 +153,7 @@ mod tests {
                 false,
                 true
             ),
-            "At 3.482 s it asked for votes. It got 2 (node-2 and node-3), and needed 4. \
+            "At 3.482 s it asked for votes. It got 2 (node-2 and node-3), and needed at least 4. \
              node-0 and node-5 refused, because they had already voted for node-1. \
              The request did not reach node-1 (the link is cut). \
              node-4 said yes, but the answer did not arrive (lost by chance). \

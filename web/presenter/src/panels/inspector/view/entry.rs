@@ -71,12 +71,14 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
                 servers
             );
             let known = who_knows(known_by);
+            // A missing rule for progress or for clients endangers no entry.
+            let has_lost_disk = world.machines().iter().any(|machine| machine.wipes() > 0);
             let answer = match why_no_guarantee(world) {
-                None => text::sentences([t!("Yes, it is committed."), &known, &copies]),
-                Some(reason) => {
-                    let doubt = t!("So nothing is certain about this entry.");
+                Some(reason) if has_lost_disk || !log_guarantees_hold(world) => {
+                    let doubt = t!("So Raft’s guarantees may not hold for this entry.");
                     text::sentences([t!("It is committed."), &known, &copies, reason, doubt])
                 }
+                _ => text::sentences([t!("Yes, it is committed."), &known, &copies]),
             };
             return Why::new(tr!("Is entry {index} safe?"), answer, STAYS);
         }
@@ -127,7 +129,7 @@ fn why(world: &World, id: EntryId, commit: &Commit) -> Why {
 fn why_never(world: &World, EntryId { index, term }: EntryId, reason: String) -> Why {
     let future = match why_no_guarantee(world) {
         Some(doubt) if !log_guarantees_hold(world) => {
-            text::sentences([doubt, t!("So nothing is certain about this entry.")])
+            text::sentences([doubt, t!("So Raft’s guarantees may not hold for this entry.")])
         }
         _ => tr!("So this one will never be committed. A leader removes it when it repairs this log."),
     };
@@ -154,8 +156,9 @@ pub(super) fn why_no_guarantee(world: &World) -> Option<&'static str> {
 /// Says why a leader does not count the copies of an entry of this earlier term.
 pub(super) fn waits_for_own_term(old: Term, Copies { leader, awaited, .. }: &Copies) -> String {
     tr!(
-        "It is from term {old}, and {leader} leads term {term}. Once a majority has stored an entry of term {term}, \
-         this one is committed with it.",
+        "It is from the old term {old}, so it waits for entry {index}, which {leader} made in term {term}. Once a \
+         majority has stored that one, both are committed.",
+        index = awaited.index,
         term = awaited.term
     )
 }
@@ -167,7 +170,7 @@ fn holders(count: &Copies) -> String {
     let copies = holders.len();
     let servers = text::names(holders);
     let counted = match copies {
-        0 => tr!("The leader counts no copy of entry {index} yet."),
+        0 => tr!("The leader knows of no voter that has entry {index} on its disk."),
         _ => trn!(
             "The leader counts 1 copy of entry {index} so far (on {servers}).",
             "The leader counts {copies} copies of entry {index} so far (on {servers}).",
@@ -224,8 +227,8 @@ fn not_counted(why: NotCounted, nodes: &[NodeId]) -> String {
             count
         ),
         NotCounted::Unheard => trn!(
-            "{servers} has the entry on disk. The leader will learn this from its next answer.",
-            "{servers} have the entry on disk. The leader will learn this from their next answers.",
+            "{servers} has the entry on disk, and will say so in its next answer.",
+            "{servers} have the entry on disk, and will say so in their next answers.",
             count
         ),
     }
@@ -342,7 +345,10 @@ mod tests {
         let mut sample = TestRun::new(Setup { nodes: 1, ..Setup::default() });
         sample.run_until(|world| world.leader().is_some());
         let text = answer(&sample, NodeId(0), 1);
-        assert!(text.starts_with("The leader counts no copy of entry 1 yet. A majority is 1."), "{text}");
+        assert!(
+            text.starts_with("The leader knows of no voter that has entry 1 on its disk. A majority is 1."),
+            "{text}"
+        );
     }
 
     /// Once a disk is lost, Raft cannot guarantee that committed entries stay, and the inspector says so.

@@ -67,6 +67,11 @@ pub(super) fn view(past: Past, seq: u64) -> Option<InspectorView> {
 /// Returns the rule behind an event: the rule of its fact, or of the fact in the same step that explains it.
 pub(super) fn rule(past: Past, event: &Event) -> Option<Clause> {
     match &event.kind {
+        // The words in traces read as if a restart were enough.
+        EventKind::Fact(fact @ Fact::OldAnswerIgnored { .. }) => Some(Clause {
+            rule: "A server that is added again, or has lost its disk, is a new one. Its earlier answers do not count.",
+            ..fact.clause()
+        }),
         EventKind::Fact(fact) => Some(fact.clause()),
         EventKind::Drop { .. } => Some(LOSSES),
         EventKind::Sync { .. } | EventKind::Vote { .. } => Some(STABLE),

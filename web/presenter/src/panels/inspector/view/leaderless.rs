@@ -7,7 +7,7 @@ use super::{InspectorView, Why, campaign};
 use crate::analysis::Analysis;
 use crate::analysis::leaderless::{Outlook, Stuck};
 use crate::analysis::tally::Quorum;
-use crate::analysis::votes::Votes;
+use crate::analysis::votes::{Vote, Votes};
 use crate::text;
 
 const MAJORITY: Clause = Clause {
@@ -64,7 +64,9 @@ fn vote_count(tally: &Votes) -> String {
     let count = counted.len();
     let votes = if tally.pre_vote { "pre-votes" } else { "votes" };
     let asks = format!("{node} asks for {votes} for term {term}.");
-    if count == 0 {
+    if tally.votes.contains(&(node, Vote::NotOnDisk)) && count == 0 {
+        format!("{node} has voted for itself in term {term}, but that counts only once it is on its disk.")
+    } else if count == 0 {
         format!("{node} is a candidate in term {term}. No vote for it is counted yet.")
     } else if tally.is_joint {
         let voters = text::names(&counted);
@@ -87,8 +89,8 @@ fn why_nobody_can_win(stuck: &Stuck) -> String {
     }
     match &stuck.lost_disks[..] {
         [] => {}
-        [node] => all.push(format!("{node} has no vote, since it lost its disk.")),
-        nodes => all.push(format!("{} have no vote, since they lost their disks.", text::names(nodes))),
+        [node] => all.push(format!("{node} lost its disk, so it may not vote.")),
+        nodes => all.push(format!("{} lost their disks, so they may not vote.", text::names(nodes))),
     }
     if stuck.is_final {
         all.push("So no leader can ever be elected. Go back to an earlier moment.".to_owned());

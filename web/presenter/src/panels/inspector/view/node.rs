@@ -18,7 +18,7 @@ use crate::{t, text, tr};
 
 const FOLLOWS: Clause = Clause {
     section: "§5.2",
-    rule: "A server remains in follower state as long as it receives valid RPCs from a leader or candidate.",
+    rule: "A follower stays a follower as long as it hears from the leader, or gives its vote, before its timer runs out.",
 };
 
 /// Returns the view of a node, or `None` if there is no such node.

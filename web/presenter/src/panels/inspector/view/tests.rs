@@ -362,7 +362,7 @@ fn nodes_and_entries_answer_what_if_questions() {
     let follower = Selection::Node(other_than(leader, 1).0);
     let could =
         answer_to(&sample, follower, &format!("Could {} win an election now?", other_than(leader, 1)));
-    assert!(could.starts_with("Yes, if it asked now"), "{could}");
+    assert!(could.starts_with("Yes, once the voters"), "{could}");
     sample.set("city", "Oslo");
     sample.run_until(|world| {
         world.machine(leader).and_then(|machine| machine.node()).is_some_and(|node| node.waits_for_disk())
@@ -410,7 +410,7 @@ fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
     let more = inspector_view(&session, Parts::ALL).more;
     let why = more.iter().find(|why| why.question == "Could entry 3 still be lost?").expect("it is asked");
     assert!(why.answer.starts_with("Yes. node-4 could still replace it once it is back."), "{}", why.answer);
-    assert!(why.answer.contains("node-2 and node-3 would vote for it"), "{}", why.answer);
+    assert!(why.answer.contains("node-2 and node-3 would vote for node-4, which"), "{}", why.answer);
 }
 
 #[test]
@@ -443,14 +443,17 @@ fn a_new_leader_with_older_entries_says_what_it_waits_for() {
         assert!(matches!(view.subject, Subject::Leader(_)), "{moment}: {view:?}");
         let why = view.why.expect("its entries are not committed");
         assert!(why.question.ends_with("not committed yet?"), "{moment}: {}", why.question);
-        assert!(why.answer.starts_with("It is from term "), "{moment}: {}", why.answer);
+        assert!(why.answer.starts_with("It is from the old term "), "{moment}: {}", why.answer);
         assert!(!why.answer.contains("on its way"), "{moment}: {}", why.answer);
         assert_eq!(why.rule.expect("a rule").section, "§5.4.2, Figure 8");
     }
     // What counts is the entry of term 4, which is on two disks. The unreachable nodes are not the reason.
     let view = inspector_view(&figure_8_at(109), Parts::ALL);
     let text = answer(&view);
-    assert!(text.contains("an entry of term 4, this one is committed with it"), "{text}");
+    assert!(
+        text.contains("made in term 4. Once a majority has stored that one, both are committed"),
+        "{text}"
+    );
     assert!(
         text.contains("counts 2 copies of entry 4 so far (on node-0 and node-1). A majority is 3."),
         "{text}"

@@ -90,7 +90,7 @@ fn a_leader_without_a_majority_names_the_faults_behind_that() {
             causes.push(chain.steps[0].event);
         }
         assert!(causes.into_iter().eq(done.iter().map(|event| event.seq)), "{view:?}");
-        assert_eq!(chain.root, "It began by hand, or with a step of the scenario.");
+        assert_eq!(chain.root, "No server began this. You or the scenario did.");
     }
 }
 
@@ -247,6 +247,19 @@ fn an_open_question_withholds_a_reason_only_if_something_is_selected() {
 }
 
 /// One cut deposes nobody, and a fault after the separation changes nothing.
+#[test]
+fn a_server_that_joins_later_does_not_turn_an_isolation_into_single_cuts() {
+    let (mut sample, leader) = TestRun::with_leader();
+    sample.isolate(leader);
+    sample.run_for(1_000);
+    let add = vec![Target::Node(NodeId(5))];
+    sample.command(Command::Members { add, remove: Vec::new(), learners: Vec::new() });
+    sample.run_for(500);
+    assert_eq!(sample.world().machines().len(), 6);
+    let told = format!("{:?}", answer_to(&sample, leader, "stop leading"));
+    assert!(told.contains(&format!("{leader} is cut off")) && !told.contains("link between"), "{told}");
+}
+
 #[test]
 fn the_cause_of_a_lost_majority_is_what_separates_the_leader_from_it() {
     for (is_isolated, crashes_after_ms) in [(true, 20), (false, 1), (false, 20), (false, 100)] {

@@ -27,7 +27,7 @@ fn without_a_leader_the_real_situation_is_described() {
     sample.run_until(|world| candidates(world).any(|node| node.role() == RoleName::Candidate));
     assert!(
         answer(&inspect(&sample, Selection::Nothing))
-            .contains("a candidate in term 1. No vote for it is counted yet.")
+            .contains("has voted for itself in term 1, but that counts only once it is on its disk.")
     );
 }
 
@@ -53,7 +53,7 @@ fn without_the_votes_of_lost_disks_nobody_can_be_elected() {
     let view = inspect(&sample, Selection::Nothing);
     assert_eq!(view.heading, "Nobody can be elected");
     assert!(answer(&view).contains("are down. Restart them."), "{}", answer(&view));
-    let says = format!("{lost} has no vote, since it lost its disk.");
+    let says = format!("{lost} lost its disk, so it may not vote.");
     assert!(answer(&view).ends_with(&says), "{}", answer(&view));
 
     for down in [leader, other_than(leader, 2)] {
