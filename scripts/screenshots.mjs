@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 import { gifOf, holdFrames, record, recordUntil } from "../tests/e2e/animation.mjs";
 import { launchBrowser } from "../tests/e2e/browser.mjs";
 import { waitAfterInput } from "../tests/e2e/input.mjs";
-import { frame, goTo, node, nodes, pause, paused, speed, switchView, useTool } from "../tests/e2e/page-actions.mjs";
+import { frame, goTo, node, nodes, pause, paused, select, speed, switchView, useTool } from "../tests/e2e/page-actions.mjs";
 import { serveSite } from "../tests/e2e/static-server.mjs";
 
 const WIDE = { viewport: { width: 1440, height: 900 } };
@@ -33,6 +33,7 @@ const FIRST_CHANGE = 2;
 const PICTURES = [
   { name: "wide", ...WIDE, open: showRepair },
   { name: "dark", ...WIDE, colorScheme: "dark", open: showSuccessor },
+  { name: "strip", ...LAPTOP, open: showStrip, only: ".has-strip" },
   { name: "lesson", ...LAPTOP, open: showLesson },
   { name: "phone", ...PHONE, open: showLesson },
   { name: "logs", ...LAPTOP, open: (page) => openLink(page, "#logs=3/3,3,4/3,3,5", "text=Play the history"), only: "dialog[open]" },
@@ -254,6 +255,13 @@ async function animatePlay(path) {
 async function allRunningHaveCommitted(page, index) {
   const running = (await nodes(page)).filter(({ role }) => role !== "down");
   return running.every(({ commit }) => commit >= index);
+}
+
+/** Shows the actions of the selected leader. */
+async function showStrip(page) {
+  await openLaboratory(page);
+  await openScenario(page, fewWrites("Four writes"), COMMITTED_MS);
+  await select(page, "node-3");
 }
 
 /** Shows a leader that repairs two logs: one is far behind, and the other has an entry that must go. */
