@@ -188,7 +188,7 @@ impl<'a> Screen<'a> {
         if count.of == Voters::All && matches!(commit_of(world, entry.id()), Commit::Counting(_)) {
             let answer = self.answers(Selection::Entry { node: node.0, index }, false);
             let counted = match yes.len() {
-                0 => "knows of no voter that has entry".to_owned(),
+                0 => "counts no copy of entry".to_owned(),
                 copies => format!("counts {copies} cop"),
             };
             let names_holders = yes.is_empty() || answer.contains(&format!("(on {})", text::names(&yes)));

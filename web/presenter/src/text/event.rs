@@ -12,7 +12,7 @@ use super::labels::{endpoint, full_stop, outcome_words};
 use super::sentence::{Sentence, because, detailed, plain};
 use super::{
     capital, entries, enumerated, listed, message_name, op, payload_label, percent, property, refusal,
-    sentences, span, target,
+    sentences, span, span_range, target,
 };
 use crate::i18n::is_translated;
 use crate::msg::is_you;
@@ -270,8 +270,8 @@ pub fn command(done: &Command) -> String {
         Command::Partition { groups } => tr!("the network is split, so {sides}", sides = sides(groups)),
         Command::Network { from, to, change } => {
             let mut changes = Vec::new();
-            if let Some((min, max)) = change.latency {
-                changes.push(tr!("latency is {min} to {max}", min = span(min), max = span(max)));
+            if let Some(latency) = change.latency {
+                changes.push(tr!("latency is {time}", time = span_range(latency)));
             }
             changes.extend(change.loss.map(|loss| match loss {
                 0.0 => tr!("no message is lost by chance"),
@@ -294,11 +294,10 @@ pub fn command(done: &Command) -> String {
             tr!("the next write to the disk of {node} will fail", node = target(*node))
         }
         Command::Disk { node, sync, .. } => match sync {
-            Some((min, max)) => tr!(
-                "a write to the disk of {node} takes {min} to {max}",
+            Some(range) => tr!(
+                "a write to the disk of {node} takes {time}",
                 node = target(*node),
-                min = span(*min),
-                max = span(*max)
+                time = span_range(*range)
             ),
             None => tr!("the disk of {node} stays as it is", node = target(*node)),
         },

@@ -105,6 +105,14 @@ pub fn span(span: Micros) -> String {
     }
 }
 
+/// Formats a duration that varies: `100 ms – 200 ms`, or `100 ms` if both ends are the same.
+pub(crate) fn span_range((shortest, longest): (Micros, Micros)) -> String {
+    if shortest == longest {
+        return span(shortest);
+    }
+    format!("{} – {}", span(shortest), span(longest))
+}
+
 /// Formats a probability: `7 %`. A scenario file may have `-0`, whose sign is left out.
 pub fn percent(share: f64) -> String {
     format!("{:.0} %", share.abs() * 100.0)
@@ -346,6 +354,8 @@ mod tests {
         assert_eq!(span(Micros(12_400)), "12.4 ms");
         assert_eq!(span(Micros(212_400)), "212 ms");
         assert_eq!(span(Micros(1_204_000)), "1.20 s");
+        assert_eq!(span_range((Micros(100_000), Micros(400_000))), "100 ms – 400 ms");
+        assert_eq!(span_range((Micros(400_000), Micros(400_000))), "400 ms");
         assert_eq!([0.07, -0.0].map(percent), ["7 %", "0 %"]);
         assert_eq!(count(7), "7");
         assert_eq!(count(999), "999");

@@ -132,22 +132,15 @@ fn latencies(world: &World) -> Vec<String> {
             unusual.entry(link.latency).or_default().push(format!("{from} → {to}"));
         }
     }
-    let mut sentences = vec![tr!("A message takes {time}.", time = time_range(usual))];
+    let mut sentences = vec![tr!("A message takes {time}.", time = text::span_range(usual))];
     for (latency, links) in unusual {
         sentences.push(tr!(
             "On these links, a message takes {time}: {links}.",
-            time = time_range(latency),
+            time = text::span_range(latency),
             links = enumerated(&links)
         ));
     }
     sentences
-}
-
-fn time_range((shortest, longest): (Micros, Micros)) -> String {
-    if shortest == longest {
-        return text::span(shortest);
-    }
-    format!("{} – {}", text::span(shortest), text::span(longest))
 }
 
 /// Names the votes in the terms after the leader's.

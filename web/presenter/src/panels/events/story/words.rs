@@ -72,7 +72,7 @@ fn reason_to_step_down(why: &RoleReason, wiped: &[NodeId]) -> String {
     match why {
         // `heard` may include voters that have fallen silent since, so a count would mislead.
         RoleReason::QuorumLost { missing, .. } if missing.as_slice().iter().any(|voter| wiped.contains(voter)) => {
-            "It no longer hears from a majority. A server that lost its disk counts only once it is added again."
+            "It no longer hears from a majority. A server that lost its disk does not count until it is added again."
                 .to_owned()
         }
         RoleReason::QuorumLost { .. } => "It no longer hears from a majority.".to_owned(),
@@ -200,7 +200,7 @@ fn members(leader: &str, configuration: &Configuration) -> Words {
     let all = |servers: &[NodeId]| text::listed(servers.iter().map(NodeId::to_string).collect());
     let mut note = format!("Voters: {}.", all(configuration.voters()));
     if !configuration.learners().is_empty() {
-        note += &format!(" Without a vote: {}.", all(configuration.learners()));
+        note += &format!(" Learners, which get the log but may not vote: {}.", all(configuration.learners()));
     }
     noted(format!("{leader} appends a new configuration."), note)
 }

@@ -48,7 +48,7 @@ fn replies(round: &Round, pre_vote: bool, is_over: bool) -> String {
     let count = counted.len();
     let voters = text::names(&counted);
     let Some(needed) = round.needed else {
-        return format!("It became a candidate at {at}. Its own vote counts only once it is on its disk.");
+        return format!("It became a candidate at {at}. Its own vote does not count until it is on disk.");
     };
     let votes = if pre_vote { "pre-votes" } else { "votes" };
     let mut all = vec![format!("At {at} it asked for {votes}.")];

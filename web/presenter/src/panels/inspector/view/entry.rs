@@ -170,7 +170,7 @@ fn holders(count: &Copies) -> String {
     let copies = holders.len();
     let servers = text::names(holders);
     let counted = match copies {
-        0 => tr!("The leader knows of no voter that has entry {index} on its disk."),
+        0 => tr!("The leader counts no copy of entry {index} so far."),
         _ => trn!(
             "The leader counts 1 copy of entry {index} so far (on {servers}).",
             "The leader counts {copies} copies of entry {index} so far (on {servers}).",
@@ -345,10 +345,7 @@ mod tests {
         let mut sample = TestRun::new(Setup { nodes: 1, ..Setup::default() });
         sample.run_until(|world| world.leader().is_some());
         let text = answer(&sample, NodeId(0), 1);
-        assert!(
-            text.starts_with("The leader knows of no voter that has entry 1 on its disk. A majority is 1."),
-            "{text}"
-        );
+        assert!(text.starts_with("The leader counts no copy of entry 1 so far. A majority is 1."), "{text}");
     }
 
     /// Once a disk is lost, Raft cannot guarantee that committed entries stay, and the inspector says so.

@@ -41,7 +41,9 @@ pub(super) fn view(analysis: Analysis) -> InspectorView {
         Outlook::Election(tallies) => {
             let mut all: Vec<String> = tallies.iter().map(vote_count).collect();
             if !analysis.is_by_hand() {
-                all.push("If nobody gets enough, a server asks again when its timer runs out.".to_owned());
+                all.push(
+                    "If nobody gets enough votes, a server asks again when its timer runs out.".to_owned(),
+                );
             }
             let answer = text::sentences(all);
             ("An election is under way", "Who will lead?", answer, campaign::election_rule())
@@ -65,7 +67,9 @@ fn vote_count(tally: &Votes) -> String {
     let votes = if tally.pre_vote { "pre-votes" } else { "votes" };
     let asks = format!("{node} asks for {votes} for term {term}.");
     if tally.votes.contains(&(node, Vote::NotOnDisk)) && count == 0 {
-        format!("{node} has voted for itself in term {term}, but that counts only once it is on its disk.")
+        format!(
+            "{node} has voted for itself in term {term}, but that vote does not count until it is on disk."
+        )
     } else if count == 0 {
         format!("{node} is a candidate in term {term}. No vote for it is counted yet.")
     } else if tally.is_joint {

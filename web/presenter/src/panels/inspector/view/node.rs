@@ -182,9 +182,8 @@ fn storage_section(world: &World, machine: &Machine) -> Section {
     if machine.boots() > 1 {
         fields.push(FieldView::new("started", text::plural(machine.boots(), "time", "times")));
     }
-    let (min, max) = disk.sync_range();
-    if (min, max) != world.setup().disk.sync {
-        fields.push(FieldView::new("a write takes", format!("{} to {}", text::span(min), text::span(max))));
+    if disk.sync_range() != world.setup().disk.sync {
+        fields.push(FieldView::new("a write takes", text::span_range(disk.sync_range())));
     }
     Section::new("Storage", "", fields)
 }

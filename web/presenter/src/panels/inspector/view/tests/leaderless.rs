@@ -27,7 +27,7 @@ fn without_a_leader_the_real_situation_is_described() {
     sample.run_until(|world| candidates(world).any(|node| node.role() == RoleName::Candidate));
     assert!(
         answer(&inspect(&sample, Selection::Nothing))
-            .contains("has voted for itself in term 1, but that counts only once it is on its disk.")
+            .contains("has voted for itself in term 1, but that vote does not count until it is on disk.")
     );
 }
 
