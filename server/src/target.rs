@@ -201,7 +201,8 @@ impl ClusterTarget {
         let deadline = Instant::now() + timeout;
         let why = format!("not all nodes of the {} answered within {} ms", self.name(), timeout.as_millis());
         let mut failure = CallFailure::Unavailable(why).into();
-        let mut within = LOCAL_STATUS_MAX;
+        // A node that hangs costs this time twice: once to list the nodes, and once to ask them.
+        let mut within = LOCAL_STATUS_MAX.min(timeout / 4);
         loop {
             let began = Instant::now();
             let Ok(view) = timeout_at(deadline, self.view_within(http, within)).await else {

@@ -94,6 +94,17 @@ fn stop_ends_a_paused_node_and_skips_a_dead_one() {
 }
 
 #[test]
+fn a_follower_that_hangs_does_not_use_up_a_short_timeout() {
+    let test = TestCluster::start(3, &[]);
+    test.make_leader("node-0");
+    test.pause("node-2");
+    let urls = ["node-0", "node-1", "node-2"].map(|id| test.url(id).to_string()).join(",");
+    for command in [&["members"][..], &["snapshot", "node-1"]] {
+        test.done(&[command, &["--url", &urls, "--timeout", "2"]].concat());
+    }
+}
+
+#[test]
 fn a_cluster_keeps_its_data_and_its_shape_over_a_stop() {
     let test = TestCluster::start(3, &[]);
     test.done(&["set", "name", "Alice"]);
