@@ -6,9 +6,9 @@ use std::cell::Cell;
 use leptos::prelude::window;
 use mini_raft_presenter::graphics::plane::Point;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, MouseEvent, PointerEvent};
+use web_sys::{Event, MouseEvent, PointerEvent};
 
-use super::listen;
+use super::{is_inside, listen};
 
 /// The controls that lead to another page of the course, or close the strip or the drawer in which they stand.
 const VANISHING: &str = ".lesson-buttons .primary, .course-next, #course button, #ending button, .views a, \
@@ -55,14 +55,11 @@ fn filter_click(event: &MouseEvent) {
     if event.detail() == 0 {
         return;
     }
-    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let is_in =
-        |selector| target.as_ref().is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))));
     let click = Click {
         at_ms: event.time_stamp(),
         position: Point { x: f64::from(event.client_x()), y: f64::from(event.client_y()) },
-        changes_page: is_in(VANISHING),
-        is_send: is_in(SEND),
+        changes_page: is_inside(event, VANISHING),
+        is_send: is_inside(event, SEND),
     };
     let Some(first) = LAST_CLICK.get() else {
         LAST_CLICK.set(Some(click));

@@ -222,6 +222,11 @@ fn close_popover_beside(focused: &Element) {
     }
 }
 
+/// Whether an event has happened on or inside an element that matches the selector.
+pub fn is_inside(event: &Event, selector: &str) -> bool {
+    element_of(event).is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
+}
+
 fn element_of(event: &Event) -> Option<Element> {
     event.target()?.dyn_into().ok()
 }

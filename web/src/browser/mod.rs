@@ -40,7 +40,7 @@ pub use self::files::{download, on_file};
 pub use self::first_sight::FirstSight;
 pub use self::focus::{
     catch_focus, focus, focus_beside, focus_first_once_drawn, focus_in_place, focus_once_drawn,
-    focus_without_scrolling, follow_focus, may_take_focus,
+    focus_without_scrolling, follow_focus, is_inside, may_take_focus,
 };
 pub use self::forms::submit_forms;
 pub use self::image_export::{PictureFormat, save_picture};

@@ -50,14 +50,13 @@ fn ignore_repetition(event: Event) {
     if !event.repeat() || event.ctrl_key() || event.meta_key() {
         return;
     }
-    let is_in =
-        |selector| target_of(event).is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))));
+    let is_in_text_field = browser::is_inside(event, TEXT_FIELDS);
     let key = typed(event);
     let may_repeat = match key.as_str() {
         // In a field of one line, Enter sends a form.
-        "Enter" => is_in("textarea, [data-repeats]"),
-        " " => is_in(TEXT_FIELDS) || is_in("dialog [data-scrolls]:focus"),
-        _ => repeats(&key) || (is_character_key(&key) && is_in(TEXT_FIELDS)),
+        "Enter" => browser::is_inside(event, "textarea, [data-repeats]"),
+        " " => is_in_text_field || browser::is_inside(event, "dialog [data-scrolls]:focus"),
+        _ => repeats(&key) || (is_character_key(&key) && is_in_text_field),
     };
     if !may_repeat {
         event.prevent_default();

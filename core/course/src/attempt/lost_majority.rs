@@ -11,12 +11,16 @@ use super::out_of_reach::{is_beyond, messages_in_flight};
 
 /// Whether a majority may still confirm a further entry of this leader.
 pub(super) fn may_commit(leader: &Node<Switchable>, world: &World) -> bool {
-    let has_confirmed = |voter| {
-        leader.progress().any(|(id, progress)| {
-            id == voter && progress.forgetful.is_none() && progress.match_index > leader.commit_index()
-        })
-    };
-    leader.configuration().decides(0, |voter| has_confirmed(voter) || may_answer(voter, leader, world))
+    leader
+        .configuration()
+        .decides(0, |voter| has_confirmed_more(voter, leader) || may_answer(voter, leader, world))
+}
+
+/// Whether this voter has already confirmed an entry that the leader has not committed.
+fn has_confirmed_more(voter: NodeId, leader: &Node<Switchable>) -> bool {
+    leader.progress().any(|(id, progress)| {
+        id == voter && progress.forgetful.is_none() && progress.match_index > leader.commit_index()
+    })
 }
 
 /// Whether a majority may still answer a later round of this leader. Only that renews a lease, or confirms a read.
@@ -66,9 +70,9 @@ fn may_answer(voter: NodeId, leader: &Node<Switchable>, world: &World) -> bool {
 
 /// Whether a server has its disk, or a leader has already admitted it again after the loss.
 fn may_count(machine: &Machine, world: &World) -> bool {
-    let is_admitted = |incarnation| {
-        let mut all = world.machines().iter();
-        all.any(|other| configuration_of(world, other).admits(machine.id(), incarnation))
-    };
-    !has_lost_disk(world, machine) || machine.disk().hard_state().forgetful.is_some_and(is_admitted)
+    if !has_lost_disk(world, machine) {
+        return true;
+    }
+    let Some(incarnation) = machine.disk().hard_state().forgetful else { return false };
+    world.machines().iter().any(|other| configuration_of(world, other).admits(machine.id(), incarnation))
 }

@@ -78,13 +78,15 @@ fn of_entry(entry: &EntryIs, term: Term, world: &World) -> Option<Obstacle> {
     // Only a leader from before the last commit can have an overruled entry. A server that has reached the term of that
     // commit refuses its messages.
     let id = EntryId { term, index: entry.index? };
-    let may_have_it = |machine: &&Machine| {
-        log_of(machine).holds(id)
-            || machine.disk().log().holds(id)
-            || machine.disk().hard_state().current_term < world.committed().term
-    };
-    let logs_max = world.machines().iter().filter(may_have_it).count() as u64;
+    let logs_max = world.machines().iter().filter(|machine| may_have(machine, id, world)).count() as u64;
     (is_overruled(world, id) && logs_max < entry.on).then_some(Obstacle::EntryIsOverruled)
+}
+
+/// Whether a server has this overruled entry, or could still accept it.
+fn may_have(machine: &Machine, id: EntryId, world: &World) -> bool {
+    log_of(machine).holds(id)
+        || machine.disk().log().holds(id)
+        || machine.disk().hard_state().current_term < world.committed().term
 }
 
 /// Returns why no client can get a result like this any more.
@@ -99,7 +101,10 @@ fn of_result(event: &EventLike, bans: &[&Check], world: &World) -> Option<Obstac
     }
     // Unless the task forbids it, an old leader can step down and win again.
     let id: NodeId = text("served_by")?.parse().ok()?;
-    let machine = world.machine(id).filter(|_| bans.iter().any(|ban| is_any_change_of_role(ban, id)))?;
+    if !bans.iter().any(|ban| is_any_change_of_role(ban, id)) {
+        return None;
+    }
+    let machine = world.machine(id)?;
     let leader = machine.node().filter(|node| node.role() == RoleName::Leader)?;
     if may_confirm_round(leader, world) {
         return None;

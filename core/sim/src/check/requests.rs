@@ -121,7 +121,10 @@ impl Requests {
             Some((last, _)) if request <= *last => *last,
             _ => {
                 Arc::make_mut(&mut past.last).insert(client.clone(), (request, outcome.clone()));
-                last_in_cluster.filter(|_| has_changed_data)?
+                if !has_changed_data {
+                    return None;
+                }
+                last_in_cluster?
             }
         };
         let again = if last == request { "again".to_owned() } else { format!("after its request {last}") };

@@ -68,20 +68,31 @@ pub(crate) fn faults_behind<'a>(past: Past<'a>, event: &Event) -> Vec<&'a Event>
 /// Returns the server that loses all its links in the moment of this cut. One action of the user makes all those cuts.
 pub(crate) fn isolated_by(past: Past, cut: &Event) -> Option<NodeId> {
     let EventKind::Fault(Command::Cut { from, to, .. }) = cut.kind else { return None };
-    let world = past.run.world();
-    let has_started = |id| {
-        let mut changes = past.important.state_changes().iter();
-        changes.any(|event| event.node == Some(id) && event.seq < cut.seq)
-    };
+    let all = past.run.world().machines().iter().map(Machine::id);
     // A server that was added later had no link to cut.
-    let existed = |id: &NodeId| id.0 < world.setup().nodes || has_started(*id);
-    let servers = || world.machines().iter().map(Machine::id).filter(existed);
-    let is_cut = |from, to| {
-        let mut of_moment = past.important.milestones().filter(|event| event.at == cut.at);
-        of_moment.any(|event| matches!(&event.kind, EventKind::Fault(done) if cuts(done, from, to)))
-    };
-    let mut ends = [from, to].into_iter().filter_map(|end| servers().find(|id| Target::Node(*id) == end));
-    ends.find(|end| servers().all(|other| other == *end || (is_cut(*end, other) && is_cut(other, *end))))
+    let servers: Vec<NodeId> = all.filter(|id| existed_before(past, *id, cut)).collect();
+    for end in [from, to] {
+        let Some(&server) = servers.iter().find(|id| Target::Node(**id) == end) else { continue };
+        let mut others = servers.iter().filter(|other| **other != server);
+        if others.all(|&other| is_cut_with(past, cut, server, other) && is_cut_with(past, cut, other, server))
+        {
+            return Some(server);
+        }
+    }
+    None
+}
+
+fn existed_before(past: Past, server: NodeId, event: &Event) -> bool {
+    if server.0 < past.run.world().setup().nodes {
+        return true;
+    }
+    past.important.state_changes().iter().any(|change| change.node == Some(server) && change.seq < event.seq)
+}
+
+/// Whether a fault in the moment of this cut stops the messages from one server to another.
+fn is_cut_with(past: Past, cut: &Event, from: NodeId, to: NodeId) -> bool {
+    let mut of_moment = past.important.milestones().filter(|event| event.at == cut.at);
+    of_moment.any(|event| matches!(&event.kind, EventKind::Fault(done) if cuts(done, from, to)))
 }
 
 /// Returns the fault that silenced a voter. Of several, that is the first.

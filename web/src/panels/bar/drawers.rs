@@ -8,7 +8,7 @@ use web_sys::Event;
 
 use crate::browser;
 use crate::state::{Refresh, effect, use_run, use_shared};
-use crate::ui::{Glyph, target_of, tool_face};
+use crate::ui::{Glyph, tool_face};
 
 /// Which drawers are open. Using *More* never closes it, because a second tap would hit what lies below.
 #[derive(Clone, Copy)]
@@ -50,9 +50,9 @@ impl Drawers {
 
     /// Closes *More* when the user turns to the rest of the page, or to the main button.
     pub fn close_after_click(self, click: &Event) {
-        let is_in =
-            |selector| target_of(click).is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))));
-        if self.controls.get_untracked() && is_in(".top, .run, .primary") && !is_in(".requests") {
+        let turns_away =
+            browser::is_inside(click, ".top, .run, .primary") && !browser::is_inside(click, ".requests");
+        if self.controls.get_untracked() && turns_away {
             self.controls.set(false);
         }
     }

@@ -298,8 +298,10 @@ impl ActiveRun {
 
     /// Returns the entries that a server loses in this event. Where Log Matching may not hold, they are unknown.
     pub(crate) fn loss_in(&self, event: &Event) -> Option<Loss> {
-        let is_known = self.message_log.is_none() && log_guarantees_hold(self.world());
-        self.history.summary().lost_entries.of(event.seq).filter(|_| is_known)
+        if self.message_log.is_some() || !log_guarantees_hold(self.world()) {
+            return None;
+        }
+        self.history.summary().lost_entries.of(event.seq)
     }
 
     /// The past since the run began, as far as the columns of its answer list it.
