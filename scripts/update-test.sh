@@ -6,7 +6,7 @@
 set -euo pipefail
 
 # Each commit with the version that it prints. `make lint` fails while Cargo.toml has one of these versions.
-releases=(09daaf4=0.1.0 f528bdad=0.1.0 d3c178dd=0.1.0 8e0058bf=0.1.1 5dbb19a3=0.1.1 1b9dc3c3=0.1.2 9ae3bc78=0.1.3 ef1546f4=0.1.4 bacc30bc=0.1.5 f18b11ec=0.1.6 12dad978=0.1.7 4b97220c=0.1.8 5381b188=0.1.9)
+releases=(09daaf4=0.1.0 f528bdad=0.1.0 d3c178dd=0.1.0 8e0058bf=0.1.1 5dbb19a3=0.1.1 1b9dc3c3=0.1.2 9ae3bc78=0.1.3 ef1546f4=0.1.4 bacc30bc=0.1.5 f18b11ec=0.1.6 12dad978=0.1.7 4b97220c=0.1.8 5381b188=0.1.9 07cc78c8=0.1.10)
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 fail() {
