@@ -107,12 +107,11 @@ demo: ## Show how Raft works on a real cluster: election, replication, fault tol
 	cargo run --locked -p mini-raft-server -- demo
 
 .PHONY: lint
-lint: ## Check format, clippy, documentation, the released interface, translations, old browsers and scripts
+lint: ## Check format, clippy, documentation, translations, old browsers and scripts
 	@scripts/setup.sh lint
 	cargo fmt --all --check
 	cargo fmt --all --manifest-path web/builder/Cargo.toml --check
 	cargo fmt --manifest-path tests/bench/Cargo.toml --check
-	cargo fmt --manifest-path tests/interface/Cargo.toml --check
 	@# The benchmark has a separate lock file, which must contain the core's dependencies.
 	cargo metadata --manifest-path tests/bench/Cargo.toml --locked --format-version 1 >/dev/null
 	cargo clippy $(NATIVE) --all-targets --locked -- -D warnings
@@ -122,7 +121,6 @@ lint: ## Check format, clippy, documentation, the released interface, translatio
 	@# With this profile, `make test` has already compiled the macros of Leptos.
 	$(WASM_ENV) cargo clippy -p mini-raft-web --all-targets $(WASM) --profile quick --locked -- -D warnings
 	RUSTDOCFLAGS="-D warnings" $(WASM_ENV) cargo doc -p mini-raft-web $(WASM) --profile quick --no-deps --locked
-	cargo test --locked --manifest-path tests/interface/Cargo.toml --target-dir "$${CARGO_TARGET_DIR:-target}/interface"
 	cargo clippy $(BUILDER) --workspace --all-targets -- -D warnings
 	$(PAGE) check-translations
 	$(RUN) node --test --test-reporter=spec tests/compat/compat.test.mjs
@@ -165,7 +163,6 @@ fmt: ## Format all Rust code
 	cargo fmt --all
 	cargo fmt --all --manifest-path web/builder/Cargo.toml
 	cargo fmt --manifest-path tests/bench/Cargo.toml
-	cargo fmt --manifest-path tests/interface/Cargo.toml
 
 .PHONY: translations
 translations: ## Update the catalogues in po/ with the page's words (NEW=de: add a language)

@@ -91,7 +91,8 @@
 //!
 //! # Compatibility
 //!
-//! - Every public item keeps its name, its type and its behaviour. A wrong result may be corrected.
+//! - The items that this page and `examples/counter` use keep their names, their types and their behaviour. So do those
+//!   in the Rust tests that the page exports with *Share*. A wrong result may be corrected. All other items may change.
 //! - **Enums may get new variants, and structs new public fields.** They are not `#[non_exhaustive]`, so the compiler
 //!   does not remind you: end a `match` with a `_` arm and a pattern with `..`, and build a struct from its `Default`
 //!   or from a function that returns one ([`Setup`](sim::Setup),
