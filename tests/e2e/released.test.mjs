@@ -64,6 +64,28 @@ for (const [name, storage, { number, lesson, progress, state }] of [
   });
 }
 
+pageTest("The storage of 5dbb19a3 opens whole, with its language and its solved lesson", { open: false }, async ({ page, openPage }) => {
+  const storage = await storageOf("5dbb19a3");
+  await page.addInitScript((items) => {
+    for (const [key, value] of Object.entries(items)) localStorage.setItem(key, value);
+  }, storage);
+  await openPage("#view=learn");
+  await page.locator('html[lang="zh-Hans"]').waitFor();
+  await page.locator('[data-state="done"]').first().waitFor();
+  const { at, solved, answer } = JSON.parse(await page.evaluate(() => localStorage["mini-raft.lessons"])).lessons["00_why"];
+  assert.deepEqual({ at, solved, answer }, { at: 6, solved: [0], answer: [{ choice: 0 }] });
+});
+
+pageTest("The storage of 07cc78c8, which has only preferences, opens whole", { open: false }, async ({ page, openPage }) => {
+  const storage = await storageOf("07cc78c8");
+  await page.addInitScript((items) => {
+    for (const [key, value] of Object.entries(items)) localStorage.setItem(key, value);
+  }, storage);
+  await openPage();
+  await page.locator(`[role=tab][id$="${storage["mini-raft.tab"]}"][aria-selected=true]`).waitFor();
+  assert.equal(await page.getByRole("slider", { name: "Speed" }).inputValue(), storage["mini-raft.speed"]);
+});
+
 // In Play, three servers were crashed and the last crash was undone. In the lecture, node-3 was crashed.
 for (const release of ["4b97220c", "5381b188"]) {
   pageTest(`The bookmarks of ${release} open with what can be redone`, { open: false, firstVisit: true }, async ({ page, openPage }) => {

@@ -135,6 +135,7 @@ fn the_links_of_8e0058bf_open_a_lecture_by_hand_and_steps_of_lessons() {
 /// `states.json` says what that version showed for each link.
 #[test]
 fn links_show_the_same_servers_at_the_same_moment() {
+    assert_same_servers(released!("5dbb19a3/links.txt"), released!("5dbb19a3/states.json"));
     assert_same_servers(released!("9ae3bc78/links.txt"), released!("9ae3bc78/states.json"));
     assert_same_servers(released!("ef1546f4/links.txt"), released!("ef1546f4/states.json"));
     assert_same_servers(released!("bacc30bc/links.txt"), released!("bacc30bc/states.json"));
@@ -142,6 +143,7 @@ fn links_show_the_same_servers_at_the_same_moment() {
     assert_same_servers(released!("12dad978/links.txt"), released!("12dad978/states.json"));
     assert_same_servers(released!("4b97220c/links.txt"), released!("4b97220c/states.json"));
     assert_same_servers(released!("5381b188/links.txt"), released!("5381b188/states.json"));
+    assert_same_servers(released!("07cc78c8/links.txt"), released!("07cc78c8/states.json"));
 }
 
 /// In Play, a prepared run and a lecture, three servers were crashed, and two of the crashes undone.
@@ -254,12 +256,13 @@ fn assert_same_servers(links: &str, states: &str) {
         assert_eq!(expected["time_us"], opened.now().0, "{link}");
         let mut shown = Vec::new();
         for (number, node) in opened.stage().nodes.iter().enumerate() {
-            shown.push(json!({
-                "node": format!("node-{number}"),
-                "role": node.state.name(),
-                "term": node.term,
-                "last_index": node.last_index,
-            }));
+            let name = format!("node-{number}");
+            let mut state = json!({"node": name, "role": node.state.name(), "term": node.term});
+            // The file of 07cc78c8 does not say how long the logs are.
+            if expected["nodes"][number].get("last_index").is_some() {
+                state["last_index"] = node.last_index.into();
+            }
+            shown.push(state);
         }
         assert_eq!(expected["nodes"], json!(shown), "{link}");
     }
