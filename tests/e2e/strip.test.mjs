@@ -201,7 +201,7 @@ pageTest("On a phone, the form hides neither the remark of a task nor its next c
   await button(page, "Request").tap();
   await tapInSight(button(page, "Send"));
   await tapInSight(page.locator(".lesson-next"));
-  const remark = page.locator(".lesson-help").getByText("That came too early");
+  const remark = page.locator(".lesson-help").getByText("while all three servers were running");
   await remark.waitFor();
   await frame(page);
   for (const part of [remark, page.locator(".lesson-next")]) assert.ok(await isInSight(part));

@@ -225,12 +225,7 @@ impl<'l> Script<'l> {
             RunOf::Task(task) => {
                 let task = &lesson.tasks[task];
                 let start = task.start.as_ref().unwrap_or(&lesson.start);
-                Script {
-                    start,
-                    steps: &task.solution,
-                    until: task.until,
-                    checks: checklist::checks(&task.when),
-                }
+                Script { start, steps: &task.solution, until: task.until, checks: checklist::checks(task) }
             }
             RunOf::Cards(scene) => {
                 let checks = judged_pages(lesson, scene).map(|(_, check)| check.clone()).collect();

@@ -2,16 +2,14 @@
 
 use std::ops::Range;
 
-use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
-use mini_raft_sim::cluster::World;
 use mini_raft_sim::scenario::Check;
-use serde_json::json;
 
 use super::begin_run::RunOf;
 use super::out_of_reach::{Obstacle, obstacle};
 use super::{Attempt, Page};
+use crate::lesson::Task;
 
 /// How far advice looks ahead: enough for an election and a client's second try.
 const LOOK_AHEAD: Micros = Micros::from_millis(1_500);
@@ -37,10 +35,8 @@ pub struct Requirement<'c> {
 pub enum Status {
     /// It is true, and counts.
     Done,
-    /// It has never been true.
+    /// It is not true, or does not count now.
     Open,
-    /// It has been true, but that does not count now.
-    WasTrue,
     /// It forbids something that has happened.
     Broken,
     /// It can no longer come true.
@@ -79,6 +75,17 @@ impl Attempt {
         }
     }
 
+    /// What the current task says about the student's mistake: the first of its remarks whose condition holds now.
+    pub fn remark(&self, run: &Run) -> Option<&str> {
+        let Page::Task(task) = self.page() else { return None };
+        let (whole, judges) = run.judges().split_first()?;
+        if self.state.run_of != RunOf::Task(task) || whole.met_at().is_some() {
+            return None;
+        }
+        let (remark, _) = self.lesson.tasks[task].remarks().zip(judges).find(|(_, judge)| judge.holds())?;
+        Some(&remark.say)
+    }
+
     /// Whether these parts of the [`Attempt::checklist`] are soon done if the student only plays on, and no part fails.
     pub fn is_waiting_enough(&self, run: &Run, parts: Range<usize>) -> bool {
         let mut future = run.clone();
@@ -110,17 +117,14 @@ pub(crate) fn requirements(check: &Check) -> Vec<Requirement<'_>> {
     parts
 }
 
-/// Returns the checks for the judges of a task: its condition, and each part alone. Those tell what came too early.
-pub(super) fn checks(when: &Check) -> Vec<Check> {
-    [when].into_iter().chain(requirements(when).iter().map(|part| part.check)).cloned().collect()
+/// Returns the checks for the judges of a task: its condition, and then those of its remarks.
+pub(super) fn checks(task: &Task) -> Vec<Check> {
+    [&task.when].into_iter().chain(task.remarks().map(|remark| &remark.when)).cloned().collect()
 }
 
 /// Returns how each part stands in a run that has the judges of [`checks`].
-///
-/// The judge of the whole condition knows whether a part counts now. The judge of the part alone knows whether it has
-/// ever been true, perhaps too early.
 pub(super) fn checklist<'c>(when: &'c Check, run: &Run) -> Vec<(Requirement<'c>, Status)> {
-    let Some((whole, judges_of_parts)) = run.judges().split_first() else { return Vec::new() };
+    let Some(whole) = run.judges().first() else { return Vec::new() };
     let holds = |path: &[usize]| whole.true_since(path).is_some();
     let mut list: Vec<(Requirement<'c>, Status)> = Vec::new();
     let parts = requirements(when);
@@ -133,16 +137,8 @@ pub(super) fn checklist<'c>(when: &'c Check, run: &Run) -> Vec<(Requirement<'c>,
             bans.push(&**banned);
         }
     }
-    for (part, alone) in parts.into_iter().zip(judges_of_parts) {
-        let has_its_turn = !part.is_later || list.iter().all(|(_, status)| *status == Status::Done);
-        let is_true = holds(&part.path) || (has_its_turn && is_cut_for(part.check, run.world()));
-        let counts = is_true && part.guards.iter().all(|guard| holds(guard));
-        // A condition may ask for the same event twice. An event that counts for an earlier part was not too early.
-        let was_true = alone.met_at().is_some()
-            && !list.iter().any(|(earlier, _)| {
-                are_events_of_same_kind(earlier.check, part.check)
-                    && whole.true_since(&earlier.path) == alone.met_at()
-            });
+    for part in parts {
+        let counts = holds(&part.path) && part.guards.iter().all(|guard| holds(guard));
         let status = if whole.met_at().is_some() || counts {
             Status::Done
         } else if part.is_ban() {
@@ -151,27 +147,12 @@ pub(super) fn checklist<'c>(when: &'c Check, run: &Run) -> Vec<(Requirement<'c>,
             if holds(&banned) { Status::Broken } else { Status::Open }
         } else if let Some(obstacle) = obstacle(part.check, &bans, run.world()) {
             Status::OutOfReach(obstacle)
-        } else if was_true {
-            Status::WasTrue
         } else {
             Status::Open
         };
         list.push((part, status));
     }
     list
-}
-
-/// Whether a check waits for any message to be lost at a cut link, and such a link is cut. The student has then done
-/// all that it asks for, even while time stands still.
-fn is_cut_for(check: &Check, world: &World) -> bool {
-    let Check::Event(event) = check else { return false };
-    let loss_on = |from: NodeId, to: NodeId| json!({"ev": "drop", "why": "cut", "from": from, "to": to});
-    event.ev() == "drop"
-        && world.network().links().any(|(from, to, link)| link.cut && event.matches(&loss_on(from, to)))
-}
-
-fn are_events_of_same_kind(one: &Check, other: &Check) -> bool {
-    matches!((one, other), (Check::Event(one), Check::Event(other)) if one.ev() == other.ev())
 }
 
 /// Adds the smallest parts of a requirement to `parts`, in their order.

@@ -9,7 +9,7 @@ use mini_raft_protocol::{
 use mini_raft_sim::cluster::event::MessageKind;
 use mini_raft_sim::cluster::{Machine, NetworkPayload, World};
 use mini_raft_sim::scenario::{Check, EntryIs, EventLike};
-use mini_raft_sim::servers::{is_overruled, log_of, running};
+use mini_raft_sim::servers::{configuration_of, is_overruled, log_of, running};
 
 use super::lost_majority::{has_enough_disks, is_result_in_flight, may_commit, may_confirm_round};
 
@@ -196,22 +196,30 @@ pub(super) fn is_beyond(machine: &Machine, term: Term) -> bool {
     machine.disk().hard_state().current_term > term
 }
 
-/// Whether a server has not reached this term yet, or is a candidate in it that can still get enough votes.
+/// Whether a server has not reached this term yet or is a candidate in it, and can still get enough votes.
 fn may_win(machine: &Machine, term: Term, world: &World) -> bool {
     let id = machine.id();
     if machine.disk().hard_state().current_term < term {
-        return true;
+        // It may still learn of other members from any server, and a joint configuration may still end.
+        return world.machines().iter().any(|other| {
+            let configuration = configuration_of(world, other);
+            configuration.is_joint() || configuration.decides(0, |voter| may_get_vote(voter, id, term, world))
+        });
     }
     let Some(candidate) = machine.node() else { return false };
     if candidate.role() != RoleName::Candidate || candidate.current_term() != term {
         return false;
     }
-    // 0 asks for a full majority. A vote counts if it has arrived, is on its way, or can still be given.
-    candidate.configuration().decides(0, |voter| {
-        candidate.votes_granted().any(|granted| granted == voter)
-            || messages_in_flight(world).any(|message| is_vote(message, voter, id))
-            || world.machine(voter).is_some_and(|voter| may_vote(voter, id, term))
-    })
+    // 0 asks for a full majority.
+    candidate.configuration().decides(0, |voter| may_get_vote(voter, id, term, world))
+}
+
+/// Whether this vote has arrived, is on its way, or can still be given.
+fn may_get_vote(voter: NodeId, candidate: NodeId, term: Term, world: &World) -> bool {
+    let node = world.machine(candidate).and_then(Machine::node).filter(|node| node.current_term() == term);
+    node.is_some_and(|node| node.votes_granted().any(|granted| granted == voter))
+        || messages_in_flight(world).any(|message| is_vote(message, voter, candidate))
+        || world.machine(voter).is_some_and(|voter| may_vote(voter, candidate, term))
 }
 
 fn is_vote(message: &Message, voter: NodeId, candidate: NodeId) -> bool {

@@ -44,6 +44,7 @@ fn a_task_names_what_stands_in_its_way() {
     let node_0 = mini_raft_protocol::NodeId(0);
     let term_1 = mini_raft_protocol::Term(1);
     for (number, actions, obstacle) in [
+        (4, json!([on("crash", 3), 1_000]), ElectionIsLost(term_1)),
         (5, json!([2_000]), EntryIsOverruled),
         (8, json!([isolate(1), 5_000]), MajorityHasLeft(term_1)),
         (9, json!([wipe(2), wipe(3), 500]), DisksAreLost),

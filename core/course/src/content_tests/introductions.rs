@@ -58,6 +58,7 @@ impl Reader {
                         .into_iter()
                         .chain(&task.hints)
                         .chain(reasons)
+                        .chain(task.remarks().map(|remark| &remark.say))
                         .for_each(|text| self.read(text));
                 }
                 Page::Idea => self.read(&lesson.idea),

@@ -28,6 +28,10 @@ fn tasks(lesson: &Lesson) -> impl Iterator<Item = (usize, &Task)> {
     lesson.tasks.iter().enumerate().map(|(position, task)| (position + 1, task))
 }
 
+fn nothing_and_wrong_attempts(task: &Task) -> impl Iterator<Item = &[Step]> {
+    [&[][..]].into_iter().chain(task.wrong.iter().map(|attempt| &attempt.steps[..]))
+}
+
 #[test]
 fn every_solution_achieves_its_task() {
     for (stem, lesson) in lessons() {
@@ -46,8 +50,7 @@ fn neither_waiting_nor_a_wrong_attempt_achieves_a_task() {
     for (stem, lesson) in lessons() {
         for (number, task) in tasks(&lesson) {
             assert!(task.wrong.len() >= 2, "{stem}, task {number}");
-            let nothing = Vec::new();
-            for (position, steps) in [&nothing].into_iter().chain(&task.wrong).enumerate() {
+            for (position, steps) in nothing_and_wrong_attempts(task).enumerate() {
                 for seed in [None, Some(1), Some(2), Some(3)] {
                     let standing = attempt(&lesson, task, steps, seed).standing(0);
                     let is_met = matches!(standing, None | Some(Standing::Met(_)));
@@ -64,8 +67,7 @@ fn neither_waiting_nor_a_wrong_attempt_achieves_a_task() {
 fn no_task_solves_itself_however_long_the_student_waits() {
     for (stem, lesson) in lessons() {
         for (number, task) in tasks(&lesson) {
-            let nothing = Vec::new();
-            for (position, steps) in [&nothing].into_iter().chain(&task.wrong).enumerate() {
+            for (position, steps) in nothing_and_wrong_attempts(task).enumerate() {
                 let wait_s = if steps.is_empty() { 120 } else { sampled(short_or_full(15, 120)) };
                 let mut run = attempt(&lesson, task, steps, None);
                 for _ in 0..wait_s {

@@ -166,9 +166,27 @@ pub struct Task {
     /// Steps that achieve it.
     pub solution: Vec<Step>,
     /// Attempts that look good and do not achieve it.
-    pub wrong: Vec<Vec<Step>>,
+    pub wrong: Vec<WrongAttempt>,
     /// The end of the runs with the solution, which has achieved the task by then, and with the wrong attempts.
     pub until: Micros,
+}
+
+/// An attempt that looks good and does not achieve its task.
+#[derive(Clone, Debug, PartialEq)]
+pub struct WrongAttempt {
+    /// What the student does.
+    pub steps: Vec<Step>,
+    /// What to tell a student who makes this mistake, with these steps or with others.
+    pub remark: Option<Remark>,
+}
+
+/// What a task says about a mistake.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Remark {
+    /// The remark is shown while this holds, so it must be true in every such run.
+    pub when: Check,
+    /// The words that the student reads.
+    pub say: String,
 }
 
 /// An act that is not allowed in a task.
@@ -264,6 +282,11 @@ impl StartingPoint {
 }
 
 impl Task {
+    /// The remarks on its wrong attempts, in their order.
+    pub fn remarks(&self) -> impl Iterator<Item = &Remark> {
+        self.wrong.iter().filter_map(|attempt| attempt.remark.as_ref())
+    }
+
     /// Why this command is not allowed in the task; `None` if it is.
     pub fn forbids(&self, command: &Command) -> Option<&str> {
         let act = Action::of(command).as_str();

@@ -15,7 +15,10 @@ use mini_raft_sim::scenario_reader::{self, Action, Bounds, Field, Object, condit
 
 use super::guide::{About, CardPage, Guide, Introduced};
 use super::read_guide::{flag, guide, hidden, introduced};
-use super::{Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Sheet, StartingPoint, Task};
+use super::{
+    Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Remark, Sheet, StartingPoint, Task,
+    WrongAttempt,
+};
 use crate::attempt::checklist::requirements;
 use crate::moves::by_hand;
 use crate::moves::made::Made;
@@ -29,8 +32,10 @@ const SENTENCE: usize = 400;
 const LABEL: usize = limits::LABEL_CHARS;
 /// The most `choices` of a question.
 const CHOICES: usize = 9;
-/// `tasks`, and the `wrong` attempts of each.
+/// The most `tasks` of a lesson.
 const TASKS: usize = 5;
+/// The most `wrong` attempts of a task.
+const WRONG_ATTEMPTS: usize = 12;
 /// The most `hints` of a task.
 const HINTS: usize = 3;
 /// The most `questions` of a sheet.
@@ -295,7 +300,7 @@ fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<GuidedTask> {
         own_start.as_ref().unwrap_or(lesson),
         &solution,
     );
-    let wrong = object.required("wrong").one_or_more(TASKS, |field| Some(steps(field, &bounds)));
+    let wrong = object.required("wrong").one_or_more(WRONG_ATTEMPTS, |field| wrong_attempt(field, &bounds));
     let introduced = introduced(&object);
     let sites = if own_start.is_some() { Some(sites::read(&object, bounds.nodes)) } else { None };
     let mut about = About::read(object.given("about"), say.as_deref().unwrap_or_default(), &bounds);
@@ -323,6 +328,19 @@ fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<GuidedTask> {
         only_small_moves: only_small_moves?,
         sites,
     })
+}
+
+/// Reads a list of steps, or an object that also has a remark on them.
+fn wrong_attempt(field: &Field<'_>, bounds: &Bounds) -> Option<WrongAttempt> {
+    if !field.value.is_object() {
+        return Some(WrongAttempt { steps: steps(field, bounds), remark: None });
+    }
+    let object = field.object()?;
+    let steps = steps(&object.required("steps"), bounds);
+    let when = condition(&object.required("if"), bounds);
+    let say = sentence(&object.required("say"));
+    object.refuse_others();
+    Some(WrongAttempt { steps, remark: Some(Remark { when: when?, say: say? }) })
 }
 
 fn only_small_moves(field: &Field<'_>, start: &StartingPoint, solution: &[Step]) -> Option<bool> {

@@ -46,6 +46,20 @@ fn what_is_wrong_is_reported_with_its_path() {
     }
 }
 
+#[test]
+fn a_wrong_attempt_may_have_a_remark_with_its_condition() {
+    let with = |attempt: &str| {
+        let mut file: serde_json::Value = serde_json::from_str(RIGHT).expect("JSON");
+        file["tasks"][0]["wrong"] = serde_json::from_str(&format!("[[], {attempt}]")).expect("JSON");
+        Lesson::from_json(&file.to_string())
+    };
+    let lesson = with(r#"{"steps": [], "if": {"leaders": 2}, "say": "Two lead."}"#).expect("it is right");
+    let remark = Remark { when: Check::Leaders(2), say: "Two lead.".to_owned() };
+    assert_eq!(lesson.tasks[0].remarks().collect::<Vec<_>>(), [&remark]);
+    let mistakes = with(r#"{"steps": [], "say": "Two lead."}"#).expect_err("it has no condition");
+    assert_eq!(mistakes.to_string(), "tasks[0].wrong[1]: missing field \"if\"");
+}
+
 /// All mistakes are found at once.
 #[test]
 fn two_mistakes_are_both_reported() {

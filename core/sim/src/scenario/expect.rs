@@ -8,7 +8,7 @@ use super::EventLike;
 use crate::cluster::{Machine, Status, Target, World};
 use crate::json::{Millis, some_millis};
 use crate::kv;
-use crate::servers::log_of;
+use crate::servers::{has_vote, log_of};
 use crate::text::Quoted;
 
 /// Conditions that must be true at one moment of a run.
@@ -58,6 +58,11 @@ pub enum Check {
     Running(RunningAre),
     /// In how many logs an entry is.
     Entry(EntryIs),
+    /// This node has a vote: the last completed change of the members has left it a voter, and it has not lost its disk
+    /// since then.
+    Voter(NodeId),
+    /// How many links are cut.
+    Cut(CutLinks),
     /// Such an event has happened.
     Event(EventLike),
     /// So much time has passed.
@@ -108,6 +113,19 @@ pub struct EntryIs {
     pub times: u64,
     /// The number of logs. The log of a crashed node is the one on its disk.
     pub on: u64,
+}
+
+/// Links that are expected to be cut. Each direction counts as a link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+pub struct CutLinks {
+    /// Only links from this node count.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<NodeId>,
+    /// Only links to this node count.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<NodeId>,
+    /// The lowest allowed number of them.
+    pub at_least: u64,
 }
 
 /// The expected leader.
@@ -165,6 +183,8 @@ fn field<M: SerializeMap>(check: &Check, fields: &mut M) -> Result<(), M::Error>
         Check::Leaders(count) => fields.serialize_entry(name, count),
         Check::Running(running) => fields.serialize_entry(name, running),
         Check::Entry(entry) => fields.serialize_entry(name, entry),
+        Check::Voter(node) => fields.serialize_entry(name, node),
+        Check::Cut(links) => fields.serialize_entry(name, links),
         Check::Event(event) => fields.serialize_entry(name, event),
         Check::Passed(span) => fields.serialize_entry(name, &Millis(*span)),
         Check::All(list) | Check::Any(list) | Check::Then(list) => fields.serialize_entry(name, list),
@@ -207,6 +227,8 @@ impl Check {
             Check::Leaders(_) => "leaders",
             Check::Running(_) => "running",
             Check::Entry(_) => "entry",
+            Check::Voter(_) => "voter",
+            Check::Cut(_) => "cut",
             Check::Event(_) => "event",
             Check::Passed(_) => "for_ms",
             Check::All(_) => "all",
@@ -284,6 +306,12 @@ impl Check {
             Check::Running(RunningAre::Count(count)) => many(*count, "running node"),
             Check::Running(RunningAre::These(nodes)) => format!("running: {}", listed(nodes)),
             Check::Entry(entry) => format!("{} with {}", many(entry.on, "log"), entry.described()),
+            Check::Voter(node) => format!("{node} to have a vote"),
+            Check::Cut(links) => {
+                let from = links.from.map(|node| format!(" from {node}")).unwrap_or_default();
+                let to = links.to.map(|node| format!(" to {node}")).unwrap_or_default();
+                format!("at least {}{from}{to}", many(links.at_least, "cut link"))
+            }
             Check::Event(event) => format!("an {event}"),
             Check::Passed(span) => format!("a wait of {span}"),
             Check::All(list) => joined(list, " and "),
@@ -361,6 +389,12 @@ impl Check {
                 count if count == wanted.on => return Ok(()),
                 count => count.to_string(),
             },
+            Check::Voter(node) if has_vote(world, *node) => return Ok(()),
+            Check::Voter(_) => "none".to_owned(),
+            Check::Cut(wanted) => match wanted.count(world) {
+                count if count >= wanted.at_least => return Ok(()),
+                count => count.to_string(),
+            },
             // These need the course of the run (see `needs_judge`), so a single world never meets them.
             Check::Event(_)
             | Check::Passed(_)
@@ -371,6 +405,16 @@ impl Check {
             | Check::While { .. } => "only one moment of the run".to_owned(),
         };
         Err(Unmet { expected: self.wanted(), found })
+    }
+}
+
+impl CutLinks {
+    /// How many of these links are cut now.
+    fn count(&self, world: &World) -> u64 {
+        let cut = world.network().links().filter(|(from, to, link)| {
+            link.cut && self.from.is_none_or(|node| node == *from) && self.to.is_none_or(|node| node == *to)
+        });
+        cut.count() as u64
     }
 }
 

@@ -23,7 +23,7 @@ mod tests;
 
 pub(crate) use action::Action;
 pub use event_like::EventLike;
-pub use expect::{Check, EntryIs, Expect, LeaderIs, RunningAre, Unmet};
+pub use expect::{Check, CutLinks, EntryIs, Expect, LeaderIs, RunningAre, Unmet};
 pub use fields::{Mistake, Mistakes};
 pub use library::{Builtin, builtin, library};
 pub(crate) use read::of_value;

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::fields::{Field, Object};
 use super::read::{ANY_SPAN, Bounds};
-use super::{Check, EntryIs, EventLike, Expect, LeaderIs, RunningAre, limits, read_step};
+use super::{Check, CutLinks, EntryIs, EventLike, Expect, LeaderIs, RunningAre, limits, read_step};
 use crate::cluster::Target;
 
 /// The properties that `violations` may list, with their names in traces.
@@ -30,7 +30,7 @@ const ROLES: [RoleName; 4] =
 type ReadCheck = fn(&Field<'_>, &Bounds) -> Option<Check>;
 
 /// The fields that are checks, each with its reader.
-const CHECKS: [(&str, ReadCheck); 16] = [
+const CHECKS: [(&str, ReadCheck); 18] = [
     ("leader", |field, bounds| leader(field, bounds).map(Check::Leader)),
     ("term", |field, _| field.whole(0..=u64::MAX).map(Term).map(Check::Term)),
     ("term_at_least", |field, _| field.whole(0..=u64::MAX).map(Term).map(Check::TermAtLeast)),
@@ -41,6 +41,9 @@ const CHECKS: [(&str, ReadCheck); 16] = [
     ("leaders", |field, _| field.whole(0..=u64::from(limits::NODES)).map(Check::Leaders)),
     ("running", |field, bounds| running(field, bounds).map(Check::Running)),
     ("entry", |field, _| entry(field).map(Check::Entry)),
+    // The node may be one that joins later.
+    ("voter", |field, bounds| node(field, &Bounds { nodes: limits::NODES, ..*bounds }).map(Check::Voter)),
+    ("cut", |field, bounds| cut(field, bounds).map(Check::Cut)),
     ("event", |field, bounds| EventLike::read(field, bounds).map(Check::Event)),
     ("for_ms", |field, _| field.millis(ANY_SPAN).map(Check::Passed)),
     ("all", |field, bounds| parts(field, bounds).map(Check::All)),
@@ -116,14 +119,30 @@ fn running(field: &Field<'_>, bounds: &Bounds) -> Option<RunningAre> {
     }
     let mut nodes: Vec<NodeId> = Vec::new();
     for field in field.list(bounds.nodes as usize)? {
-        match read_step::target(&field, bounds)? {
-            Target::Node(id) if !nodes.contains(&id) => nodes.push(id),
-            Target::Node(id) => return field.wrong(format!("{id} appears twice")),
-            _ => return field.wrong_type("a node by its id"),
+        let id = node(&field, bounds)?;
+        if nodes.contains(&id) {
+            return field.wrong(format!("{id} appears twice"));
         }
+        nodes.push(id);
     }
     nodes.sort_unstable();
     Some(RunningAre::These(nodes))
+}
+
+fn node(field: &Field<'_>, bounds: &Bounds) -> Option<NodeId> {
+    match read_step::target(field, bounds)? {
+        Target::Node(id) => Some(id),
+        _ => field.wrong_type("a node by its id"),
+    }
+}
+
+fn cut(field: &Field<'_>, bounds: &Bounds) -> Option<CutLinks> {
+    let object = field.object()?;
+    let from = object.given("from").and_then(|field| node(&field, bounds));
+    let to = object.given("to").and_then(|field| node(&field, bounds));
+    let at_least = object.optional("at_least").whole(1..=u64::MAX).unwrap_or(1);
+    object.refuse_others();
+    Some(CutLinks { from, to, at_least })
 }
 
 fn entry(field: &Field<'_>) -> Option<EntryIs> {

@@ -190,6 +190,14 @@ pub(super) fn expectation() -> impl Strategy<Value = Expect> {
         target().prop_map(|node| Check::Role { node, role: RoleName::PreCandidate }),
         Just(Check::Violations(vec!["vote-once".to_owned(), "durability".to_owned()])),
         (0..9u64).prop_map(Check::Leaders),
+        (0..9u32).prop_map(|id| Check::Voter(NodeId(id))),
+        (proptest::option::of(0..5u32), proptest::option::of(0..5u32), 1..9u64).prop_map(
+            |(from, to, at_least)| Check::Cut(super::CutLinks {
+                from: from.map(NodeId),
+                to: to.map(NodeId),
+                at_least
+            })
+        ),
         (0..5u64).prop_map(|count| Check::Running(RunningAre::Count(count))),
         (0..4u32).prop_map(|id| Check::Running(RunningAre::These(vec![NodeId(id), NodeId(4)]))),
         (proptest::option::of(1..9u64), proptest::option::of(text(0, 64)), 1..4u64).prop_map(

@@ -1,8 +1,8 @@
 //! Which entries in the servers' logs are committed.
 
-use mini_raft_protocol::{EntryId, Index, Log};
+use mini_raft_protocol::{Configuration, EntryId, Index, Log, NodeId, Payload};
 
-use super::{log_of, running};
+use super::{has_lost_disk, log_of, running};
 use crate::cluster::World;
 
 /// Returns whether this entry is committed. Some node must know of the commit, or have known of it before it crashed.
@@ -47,4 +47,27 @@ pub fn committed_up_to(world: &World, log: &Log) -> Index {
         }
     }
     Index::ZERO
+}
+
+/// Returns the last committed configuration that a log still has.
+pub fn committed_configuration(world: &World) -> Configuration {
+    let logs = world.machines().iter().map(log_of);
+    let longest = logs.map(|log| (committed_up_to(world, log), log)).max_by_key(|(last, _)| *last);
+    let mut found = None;
+    if let Some((last, log)) = longest {
+        found = log.snapshot().map(|snapshot| &*snapshot.configuration);
+        for entry in log.iter_from(log.first_index()).take_while(|entry| entry.index <= last) {
+            if let Payload::Configuration(configuration) = &entry.payload {
+                found = Some(&**configuration);
+            }
+        }
+    }
+    found.cloned().unwrap_or_else(|| Configuration::of_size(world.setup().nodes))
+}
+
+/// Returns whether a server is a voter that has its disk. A change of the members counts once all of it is committed.
+pub fn has_vote(world: &World, id: NodeId) -> bool {
+    let configuration = committed_configuration(world);
+    let voters = if configuration.is_joint() { configuration.outgoing() } else { configuration.voters() };
+    voters.contains(&id) && world.machine(id).is_some_and(|machine| !has_lost_disk(world, machine))
 }

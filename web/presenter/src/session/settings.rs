@@ -13,8 +13,8 @@ use super::player::Player;
 use super::run::ActiveRun;
 use super::{PageSession, moves_forward};
 use crate::msg::{CourseMsg, Msg, TypedSettings};
-use crate::text::settings::SETTINGS;
-use crate::{stored_english, text};
+use crate::text::settings::{ELECTION_TIMEOUT_MAX_POSITION, HEARTBEAT_POSITION, SETTINGS};
+use crate::{stored_english, text, tr};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SettingsView {
@@ -26,6 +26,28 @@ pub struct SettingsView {
 }
 
 impl SettingsView {
+    /// Tells a student what is wrong with the end of the election timeout at this position. Empty if nothing is.
+    pub fn timeout_error(&self, position: usize) -> String {
+        const HOUR_MS: f64 = 3_600_000.0;
+        if self.field_errors.get(position).is_none_or(String::is_empty) {
+            return String::new();
+        }
+        let number = |position: usize| {
+            let typed = with_decimal_point(self.typed.values.get(position)?);
+            serde_json::from_str::<serde_json::Value>(&typed).ok()?.as_f64()
+        };
+        let heartbeat = number(HEARTBEAT_POSITION).unwrap_or_default();
+        let longest = number(ELECTION_TIMEOUT_MAX_POSITION).unwrap_or(HOUR_MS);
+        match number(position) {
+            None => tr!("Type only digits, such as 1500."),
+            Some(ms) if ms > HOUR_MS => tr!("That is more than an hour. Make it shorter."),
+            Some(ms) if ms > longest && ms > heartbeat => {
+                tr!("The first number must not be greater than the second.")
+            }
+            Some(_) => tr!("Make it longer: a timer must outlast the time between two heartbeats."),
+        }
+    }
+
     /// Restarts the scenario with the typed settings. If they are invalid, the form keeps them, with their errors.
     pub(super) fn apply(&mut self, typed: TypedSettings, player: &mut Player, course: &mut Course) {
         if player.run.is_recording() {
@@ -188,7 +210,7 @@ mod tests {
     use super::*;
     use crate::msg::PlaybackMsg;
     use crate::session::tests::{play_until, session};
-    use crate::text::settings::{ELECTION_TIMEOUT_MAX_POSITION, ELECTION_TIMEOUT_MIN_POSITION};
+    use crate::text::settings::ELECTION_TIMEOUT_MIN_POSITION;
 
     #[test]
     fn a_decimal_comma_counts_as_a_point_unless_it_may_separate_thousands() {
@@ -258,6 +280,50 @@ mod tests {
             session.update(play);
             assert_eq!((session.player.is_playing(), session.run().id()), (true, run));
             play_until(&mut session, "it is solved", |session| session.progress().solved == [1]);
+        }
+    }
+
+    #[test]
+    fn a_student_reads_in_plain_words_what_is_wrong_with_a_timeout() {
+        let digits = "Type only digits, such as 1500.";
+        let too_short = "Make it longer: a timer must outlast the time between two heartbeats.";
+        for (shortest, longest, errors) in [
+            ("1,500", "3,000", [digits, digits]),
+            ("1500", "3 s", ["", digits]),
+            ("", "3000", [digits, ""]),
+            ("50", "100", [too_short, ""]),
+            ("0", "-5", [too_short, too_short]),
+            ("1500", "300", ["The first number must not be greater than the second.", ""]),
+            ("1500", "3600001", ["", "That is more than an hour. Make it shorter."]),
+        ] {
+            let mut session = session();
+            session.update(Msg::OpenLink("#lesson=4.6".to_owned()));
+            type_timeout(&mut session, shortest, longest);
+            session.update(CourseMsg::Proceed);
+            let positions = [ELECTION_TIMEOUT_MIN_POSITION, ELECTION_TIMEOUT_MAX_POSITION];
+            assert_eq!(positions.map(|position| session.settings.timeout_error(position)), errors);
+            assert_eq!(session.settings.error, "");
+        }
+    }
+
+    /// No step of a wrong attempt can type a timeout.
+    #[test]
+    fn only_a_timeout_that_elects_nobody_gets_a_remark() {
+        for (shortest, longest, is_wrong) in
+            [("250", "300", true), ("1000", "1000", true), ("1500", "3000", false)]
+        {
+            let mut session = session();
+            session.update(Msg::OpenLink("#lesson=4.6".to_owned()));
+            type_timeout(&mut session, shortest, longest);
+            session.update(CourseMsg::Proceed);
+            let attempt = &session.course.open().expect("it is open").attempt;
+            let mut run = session.run().present().clone();
+            let mut has_remark = false;
+            while run.now() < Micros::from_millis(6_000) {
+                run.step(&mut Vec::new());
+                has_remark |= attempt.remark(&run).is_some();
+            }
+            assert_eq!(has_remark, is_wrong, "{shortest} to {longest}");
         }
     }
 

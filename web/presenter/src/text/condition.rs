@@ -4,6 +4,7 @@ use mini_raft_core::raft::{NodeId, RoleName};
 use mini_raft_core::scenario::{Check, EntryIs, EventLike, LeaderIs, RunningAre};
 use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Flight, Machine, Status, World};
+use mini_raft_sim::servers::{committed_configuration, has_vote};
 use serde_json::Value;
 
 use super::{enumerated, listed, names, property, role, sentences, server, span, target};
@@ -51,6 +52,15 @@ pub fn clause(check: &Check) -> String {
             (0, entry) => tr!("no log has {entry}"),
             (count, entry) => trn!("exactly 1 log has {entry}", "exactly {count} logs have {entry}", count),
         },
+        Check::Voter(node) => tr!("condition" => "{node} has a vote"),
+        Check::Cut(links) => trn!(
+            "at least 1 link from {sender} to {receiver} is cut",
+            "at least {count} links from {sender} to {receiver} are cut",
+            links.at_least,
+            count = links.at_least,
+            sender = links.from.map_or_else(|| tr!("a server"), |node| node.to_string()),
+            receiver = links.to.map_or_else(|| tr!("a server"), |node| node.to_string())
+        ),
         Check::Event(wanted) => event(wanted),
         // Translators: A condition. The time is, for example, “1.20 s”.
         Check::Passed(time) => tr!("{time} pass", time = span(*time)),
@@ -95,6 +105,7 @@ pub fn present(check: &Check, world: &World) -> Option<String> {
         Check::Running(_) => Some(absent_servers(world)),
         Check::Leader(_) | Check::Leaders(_) => Some(present_leaders(world)),
         Check::Entry(wanted) => present_copies(wanted, world),
+        Check::Voter(node) => present_vote(*node, world),
         // Other messages are sent again and again.
         Check::Event(event) if is_snapshot_delivery(event) => Some(present_snapshot(world)),
         Check::Event(event) if event.ev() == "snapshot" => stopped_snapshot(world),
@@ -125,6 +136,22 @@ fn present_leaders(world: &World) -> String {
         return tr!("Nobody leads now.");
     }
     trn!("{servers} leads now.", "{servers} lead now.", leaders.len(), servers = names(&leaders))
+}
+
+/// Says why a server has no vote, or that this may be about to change.
+fn present_vote(node: NodeId, world: &World) -> Option<String> {
+    let committed = committed_configuration(world);
+    if committed.is_joint() || world.leading().is_some_and(|leader| *leader.configuration() != committed) {
+        Some(tr!("A change of the members is not committed yet."))
+    } else if has_vote(world, node) {
+        None
+    } else if committed.learners().contains(&node) {
+        Some(tr!("{node} is a learner now, and a learner has no vote."))
+    } else if committed.is_voter(node) {
+        Some(tr!("{node} has no vote, because it has lost its disk."))
+    } else {
+        Some(tr!("{node} is not a member now."))
+    }
 }
 
 fn with_status(world: &World, status: Status) -> impl Iterator<Item = &Machine> {

@@ -27,6 +27,9 @@ pub const ELECTION_TIMEOUT_MIN_POSITION: usize = 1;
 /// The position in [`SETTINGS`] of the longest election timeout.
 pub const ELECTION_TIMEOUT_MAX_POSITION: usize = 2;
 
+/// The position in [`SETTINGS`] of the time between heartbeats.
+pub const HEARTBEAT_POSITION: usize = 3;
+
 /// All settings, in the order of the form.
 pub const SETTINGS: [Setting; 11] = [
     setting("nodes", "Nodes", "1 to 9"),

@@ -4,15 +4,14 @@
 mod tests;
 
 use leptos::prelude::*;
-use mini_raft_presenter::i18n::is_translated;
 use mini_raft_presenter::msg::{Msg, TypedSettings};
 use mini_raft_presenter::session::SettingsView;
+use mini_raft_presenter::t;
 use mini_raft_presenter::text::plural;
 use mini_raft_presenter::text::rules::{self, RuleText};
 use mini_raft_presenter::text::settings::{
     COMMON_SETTINGS, ELECTION_TIMEOUT_MAX_POSITION, ELECTION_TIMEOUT_MIN_POSITION, SETTINGS,
 };
-use mini_raft_presenter::{t, tr};
 use web_sys::SubmitEvent;
 
 use crate::browser;
@@ -61,7 +60,7 @@ pub fn TimerSettings() -> impl IntoView {
     let dispatcher = use_dispatcher();
     effect(move || dispatcher.send(Msg::TypeTimers(typed.get())));
     let field = move |position: usize, name: &'static str| {
-        let field_error = Signal::derive(move || translated_timeout_error(error_of_field(view, position)));
+        let field_error = Signal::derive(move || view.read().timeout_error(position));
         view! { <Field name limits="ms" position typed field_error/> }
     };
     let shortest = field(ELECTION_TIMEOUT_MIN_POSITION, t!("Election timeout, from"));
@@ -92,16 +91,6 @@ fn typed_settings(view: Signal<SettingsView>) -> RwSignal<TypedSettings> {
 /// Returns the error of the setting at this position, or an empty text.
 fn error_of_field(view: Signal<SettingsView>, position: usize) -> String {
     view.read().field_errors.get(position).cloned().unwrap_or_default()
-}
-
-/// The simulator's errors are English, so other languages get one general hint instead.
-fn translated_timeout_error(error: String) -> String {
-    if error.is_empty() || !is_translated() {
-        return error;
-    }
-    tr!(
-        "Type two numbers of milliseconds: the first longer than a heartbeat, the second at least as long and up to an hour."
-    )
 }
 
 /// A form around its fields. Submitting it starts a new run. Until then, the current run does not change.

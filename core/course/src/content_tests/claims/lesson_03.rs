@@ -5,6 +5,7 @@ use super::*;
 const LESSON: usize = 3;
 
 const TWO_LEADERS: Screen = (4, 1);
+const STEPPED_DOWN: Screen = (4, 2);
 
 pub(super) fn claims() -> Claims {
     Claims {
@@ -18,6 +19,17 @@ pub(super) fn claims() -> Claims {
 fn the_screens_describe_the_run() {
     let world = world_at(LESSON, TWO_LEADERS);
     assert_eq!((term(&world, 0), world.leading().map(|leader| leader.current_term().0)), (1, Some(2)));
+}
+
+#[test]
+fn the_entry_with_rome_is_gone_but_the_client_asks_again() {
+    let mut world = world_at(LESSON, STEPPED_DOWN);
+    assert!(!node(&world, 0).log().holds(EntryId::new(1, 3)));
+    while world.now() < Micros::from_millis(1_500) {
+        world.step(&mut Vec::new());
+    }
+    let city = world.machine(NodeId(0)).and_then(|machine| machine.kv()?.get("city"));
+    assert_eq!(city.as_deref(), Some("Rome"));
 }
 
 #[test]

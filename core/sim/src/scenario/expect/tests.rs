@@ -36,6 +36,23 @@ fn violations(names: &[&str]) -> Check {
 }
 
 #[test]
+fn each_direction_of_a_cut_counts_as_a_link() {
+    let (mut world, _) = world_with_leader(Setup { nodes: 3, ..Setup::default() });
+    let steps = r#"{"version": 1, "nodes": 3, "until_ms": 1, "steps": [
+        {"at_ms": 0, "do": "cut", "from": "node-1", "to": "node-0", "both": false},
+        {"at_ms": 0, "do": "cut", "from": "node-2", "to": "node-0"}]}"#;
+    for step in crate::scenario::Scenario::from_json(steps).expect("a scenario").steps {
+        execute(&mut world, step.command);
+    }
+    for (from, to, count) in [(None, None, 3), (None, Some(0), 2), (Some(0), None, 1), (Some(0), Some(1), 0)]
+    {
+        let cut = |at_least| Check::Cut(CutLinks { from: from.map(NodeId), to: to.map(NodeId), at_least });
+        assert_eq!(cut(count).judge(&world, &[]), Ok(()));
+        assert_eq!(cut(count + 1).judge(&world, &[]).map_err(|unmet| unmet.found), Err(count.to_string()));
+    }
+}
+
+#[test]
 fn a_true_expectation_is_met() {
     let (mut world, leader) = world_with_leader(Setup { nodes: 3, ..Setup::default() });
     let (leads, follower) = (RoleName::Leader, RoleName::Follower);

@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::message;
 
 /// The keys that have or hold prose, in the order in which a learner reads it.
-const ORDER: [&str; 16] = [
+const ORDER: [&str; 17] = [
     "title",
     "cards",
     "say",
@@ -23,11 +23,11 @@ const ORDER: [&str; 16] = [
     "parts",
     "hints",
     "forbid",
+    "wrong",
     "questions",
 ];
 /// The keys whose values describe runs and events, which are the same in each language.
-const DATA: [&str; 9] =
-    ["scenario", "sites", "steps", "solution", "wrong", "when", "before", "count", "nodes"];
+const DATA: [&str; 9] = ["scenario", "sites", "steps", "solution", "if", "when", "before", "count", "nodes"];
 /// The note at a choice of a question.
 const CHOICE: &str = "An answer that the learner can choose.";
 
@@ -43,7 +43,10 @@ fn collect(value: &Value, title: &str, parent: &str, key: &str, messages: &mut V
     match value {
         Value::Array(items) => {
             for item in items {
-                collect(item, title, parent, key, messages)?;
+                // A wrong attempt without a remark is a plain list of steps.
+                if !(key == "wrong" && item.is_array()) {
+                    collect(item, title, parent, key, messages)?;
+                }
             }
         }
         Value::Object(fields) => {
@@ -77,6 +80,7 @@ fn note(parent: &str, key: &str) -> Option<&'static str> {
     Some(match (parent, key) {
         (_, "title") => "A title.",
         ("tasks", "say") => "A task.",
+        ("wrong", "say") => "A remark on a mistake in a task. It follows a goal on the checklist.",
         ("choices" | "several", "say") => CHOICE,
         (_, "say") => "A card of a lesson. Keep it about as short as the English.",
         (_, "button") => "A button on a card: little room.",

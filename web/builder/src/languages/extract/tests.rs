@@ -52,11 +52,15 @@ fn a_repeated_message_has_all_its_notes_and_one_plural() {
 #[test]
 fn a_lesson_gives_its_prose_in_reading_order_and_no_data() {
     let lesson = r#"{
-        "tasks": [{"hints": ["Hint"], "say": "Task", "when": {"event": {"why": "cut", "value": "Oslo"}}}],
+        "tasks": [{"hints": ["Hint"], "say": "Task", "when": {"event": {"why": "cut", "value": "Oslo"}},
+            "wrong": [[{"value": "Rome"}], {"steps": [{"value": "Rome"}], "if": {"value": "Rome"}, "say": "Remark"}]}],
         "cards": [{"then": [{"say": "Second"}], "button": "Go", "say": "First", "about": ["node-0"]}],
         "title": "Title"
     }"#;
-    assert_eq!(keys(&lessons::prose(lesson).unwrap()), ["Title", "First", "Go", "Second", "Task", "Hint"]);
+    assert_eq!(
+        keys(&lessons::prose(lesson).unwrap()),
+        ["Title", "First", "Go", "Second", "Task", "Hint", "Remark"]
+    );
     let sheet =
         r#"{"title": "Sheet", "questions": [{"title": "Who?", "answer": {"choices": [{"say": "No."}]}}]}"#;
     assert_eq!(lessons::prose(sheet).unwrap()[2].msgctxt.as_deref(), Some("Who?"));

@@ -80,12 +80,7 @@ pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bo
             // The student has not broken this ban, so it is not listed.
             continue;
         } else if row.iter().all(|(_, status)| *status == Status::Done) {
-            // A student who has stopped too many servers must not be told that this part is done.
-            if first.is_guard && parts[end..].iter().any(awaits_answer) && is_stuck(run.world()) {
-                (TaskState::Open, Some(tr!("No server reaches a majority now.")))
-            } else {
-                (TaskState::Done, None)
-            }
+            (TaskState::Done, None)
         } else if has_task_failed {
             // The student has to start over, so advice on this row would not help.
             (TaskState::Open, None)
@@ -93,22 +88,34 @@ pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bo
             // Only the first open row says what is missing. Looking ahead is too slow for every frame, so that is done
             // only while the run is paused.
             let is_waiting_enough = || !is_playing && attempt.is_waiting_enough(run, start..end);
-            let note = mistake(row, run).or_else(|| missing(row, run, is_waiting_enough));
+            let note = misspelling(row, run).or_else(|| missing(row, run, is_waiting_enough));
             (TaskState::Open, note.or_else(|| vain_request(row, turn(), run)))
         } else {
-            (TaskState::Open, mistake(row, run))
+            (TaskState::Open, misspelling(row, run))
         };
         let name = match names.get(start) {
             Some(Some(given)) => text::lesson::words(unit, given).to_owned(),
             _ => name(first),
         };
         let is_mistake = note.is_some()
-            && (note == mistake(row, run)
+            && (note == misspelling(row, run)
                 || note == vain_request(row, turn(), run)
                 || note == condition::stopped_snapshot(run.world()));
         rows.push(PartView { name, state, note: note.unwrap_or_default(), is_mistake });
     }
+    if let Some(remark) = attempt.remark(run) {
+        add_remark(text::lesson::words(unit, remark), &mut rows);
+    }
     rows
+}
+
+/// Puts the lesson's remark on a mistake at the row that has failed, or else at the next one to do.
+fn add_remark(remark: &str, rows: &mut [PartView]) {
+    let first = |state| rows.iter().position(|row| row.state == state);
+    let Some(position) = first(TaskState::Failed).or(first(TaskState::Open)) else { return };
+    let row = &mut rows[position];
+    row.note = text::sentences([&row.note, remark]);
+    row.is_mistake = true;
 }
 
 /// Divides `count` requirements into rows. The names `[Some("a"), None, Some("b")]` give `0..2` and `2..3`.
@@ -141,45 +148,33 @@ fn name(part: &Requirement<'_>) -> String {
     }
 }
 
-/// Says why something that the student has done for this row does not count.
-fn mistake(row: &[(Requirement<'_>, Status)], run: &Run) -> Option<String> {
-    if let Some(wanted) = Request::of_row(row) {
-        if wanted.is_pending(run) {
-            return None;
-        }
-        if let Some((typed, right)) = wanted.last_like(run).and_then(|op| wanted.difference(op)) {
-            return Some(strings::mistyped(typed, right));
-        }
+/// Says how the request that the student has typed for this row differs from the wanted one, if only in its spelling.
+fn misspelling(row: &[(Requirement<'_>, Status)], run: &Run) -> Option<String> {
+    let wanted = Request::of_row(row)?;
+    if wanted.is_pending(run) {
+        return None;
     }
-    let is_early = row.iter().any(|(part, status)| *status == Status::WasTrue && is_user_action(part.check));
-    is_early.then(|| tr!("That came too early. Do it again, in this order."))
+    let (typed, right) = wanted.difference(wanted.last_like(run)?)?;
+    Some(strings::mistyped(typed, right))
 }
 
-/// Says why the request of this row has not done it, although it has ended. `turn` is when the rows before it were done.
+/// Says how the request of this row has ended, although the row is not done. `turn` is when the rows before it were done.
 fn vain_request(row: &[(Requirement<'_>, Status)], turn: Option<Micros>, run: &Run) -> Option<String> {
     let wanted = Request::of_row(row)?;
     let finished = wanted.finished(run)?;
-    let took = finished.ended_at - finished.started_at;
     let is_early = turn.is_some_and(|turn| finished.started_at < turn);
-    let time = text::span(took);
+    let time = text::span(finished.ended_at - finished.started_at);
     match (&finished.result, finished.served_by) {
         (Err(_), _) => Some(tr!("The client has given up. Send the request again.")),
         (Ok(Outcome::Value(Some(value))), Some((node, _))) => {
             Some(tr!("{node} answered “{value}”.", value = &**value))
         }
-        _ if took < wanted.time_limit? => {
-            Some(tr!("That came too soon after another request. Send it again."))
-        }
+        _ if !wanted.has_time_limit => None,
         _ if is_early => {
             Some(tr!("You sent it before the goal above was reached, and it took {time}. Send it again."))
         }
         _ => Some(tr!("That took {time}.")),
     }
-}
-
-/// Whether a check is about an event that the student causes. Messages come and go all the time, without the student.
-fn is_user_action(check: &Check) -> bool {
-    matches!(check, Check::Event(event) if !matches!(event.ev(), "send" | "deliver" | "drop"))
 }
 
 /// Says what the row that is next waits for.
@@ -190,8 +185,9 @@ fn missing(
 ) -> Option<String> {
     let world = run.world();
     let (open, _) = row.iter().find(|(_, status)| *status != Status::Done)?;
-    if is_stuck(world) && !open.is_guard {
-        return Some(tr!("No server reaches a majority now."));
+    if is_stuck(world) {
+        let state = if open.is_guard { condition::present(open.check, world) } else { None };
+        return Some(text::sentences([&state.unwrap_or_default(), t!("No server reaches a majority now.")]));
     }
     if let Some(wanted) = Request::of_row(row) {
         if wanted.is_pending(run) {
@@ -212,9 +208,4 @@ fn missing(
 
 fn is_stuck(world: &World) -> bool {
     !world.machines().iter().any(|machine| reaches_majority(world, machine.id()))
-}
-
-fn awaits_answer((part, status): &(Requirement<'_>, Status)) -> bool {
-    *status != Status::Done
-        && matches!(part.check, Check::Event(event) if event.fields().get("ok").is_some_and(|ok| ok == true))
 }

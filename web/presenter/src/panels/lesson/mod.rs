@@ -5,5 +5,7 @@ pub mod picture_choices;
 mod request;
 mod strings;
 #[cfg(test)]
+mod task_tests;
+#[cfg(test)]
 mod tests;
 pub mod view;

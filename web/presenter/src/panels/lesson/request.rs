@@ -4,7 +4,6 @@ use mini_raft_core::kv::Op;
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Check;
 use mini_raft_core::sim::{Client, Command};
-use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::checklist::{Requirement, Status};
 use mini_raft_sim::cluster::Finished;
 use serde_json::Value;
@@ -15,8 +14,8 @@ pub(super) struct Request<'c> {
     /// Empty for a read, or if any value will do.
     pub(super) values: Vec<&'c str>,
     operations: Vec<&'c str>,
-    /// How long the answer may take, if the condition says so.
-    pub(super) time_limit: Option<Micros>,
+    /// Whether the condition says how long the answer may take.
+    pub(super) has_time_limit: bool,
 }
 
 impl<'c> Request<'c> {
@@ -37,7 +36,7 @@ impl<'c> Request<'c> {
             Check::Not(check) if matches!(**check, Check::Entry(_)) => return Request::of(check),
             Check::Any(list) | Check::Then(list) => return list.iter().find_map(Request::of),
             Check::While { guard, check } => {
-                return Some(Request { time_limit: time_limit(guard), ..Request::of(check)? });
+                return Some(Request { has_time_limit: is_time_limit(guard), ..Request::of(check)? });
             }
             _ => return None,
         };
@@ -45,7 +44,7 @@ impl<'c> Request<'c> {
             keys,
             values,
             operations,
-            time_limit: None,
+            has_time_limit: false,
         })
     }
 
@@ -98,12 +97,11 @@ impl<'c> Request<'c> {
     }
 }
 
-/// Returns the time of a guard that says: "This time must not pass after an event."
-fn time_limit(guard: &Check) -> Option<Micros> {
-    let Check::Not(banned) = guard else { return None };
-    let Check::Then(sequence) = &**banned else { return None };
-    let [Check::Event(_), Check::Passed(limit)] = sequence[..] else { return None };
-    Some(limit)
+/// Whether a guard says: "This time must not pass after an event."
+fn is_time_limit(guard: &Check) -> bool {
+    let Check::Not(banned) = guard else { return false };
+    let Check::Then(sequence) = &**banned else { return false };
+    matches!(sequence[..], [Check::Event(_), Check::Passed(_)])
 }
 
 /// Returns the strings that a field of an event's pattern accepts: a single one, or any of a list.

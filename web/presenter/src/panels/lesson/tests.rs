@@ -104,7 +104,11 @@ fn crash(at_ms: u64, node: u32) -> Value {
 fn a_task_ticks_its_parts_and_says_what_is_missing() {
     for (before, after, note) in [
         (None, None, "You have not sent that yet."),
-        (Some(set(300, "city", "Rome")), None, "That came too early. Do it again, in this order."),
+        (
+            Some(set(300, "city", "Rome")),
+            None,
+            "The commit must come after the crashes. Send the request again.",
+        ),
         (
             Some(set(300, "city", "Rome")),
             Some(set(699, "city", "Rome")),
@@ -129,7 +133,7 @@ fn a_task_neither_praises_nor_blames_without_cause() {
     let too_many = parts_after(lesson(2), &[crash(300, 2), crash(300, 3), crash(300, 4)], 400);
     assert_eq!(
         too_many[0],
-        "open: Crash as many as you can, but not too many. No server reaches a majority now."
+        "open: Crash as many as you can, but not too many. node-2, node-3 and node-4 are down. No server reaches a majority now."
     );
     let queued = [crash(300, 3), crash(300, 4), set(300, "city", "Oslo"), set(300, "city", "Rome")];
     assert!(parts_after(lesson(2), &queued, 301)[1].ends_with("Let the run play."));
@@ -140,6 +144,7 @@ fn a_task_neither_praises_nor_blames_without_cause() {
     let mut file: Value =
         serde_json::from_str(include_str!("../../../../../lessons/03_two_leaders.json")).expect("JSON");
     file["tasks"][0]["when"] = json!({"then": [{"event": {"ev": "crash"}}, {"event": {"ev": "crash"}}]});
+    file["tasks"][0].as_object_mut().expect("a task").remove("parts");
     let twice = parts_after(Lesson::from_json(&file.to_string()).expect("a lesson"), &[crash(600, 1)], 610);
     assert_eq!(twice, ["done: A server crashes.", "open: Then a server crashes."]);
 }
@@ -147,7 +152,7 @@ fn a_task_neither_praises_nor_blames_without_cause() {
 #[test]
 fn a_task_says_why_it_can_no_longer_be_solved() {
     for until_ms in (300..700).step_by(50) {
-        let lost = "failed: A server becomes the leader in term 1. Too few votes of term 1 are left.";
+        let lost = "failed: Make a server win the election of term 1. Too few votes of term 1 are left.";
         assert_eq!(parts_after(lesson(4), &[], until_ms), [lost]);
     }
     assert_eq!(parts_after(lesson(1), &[], 500)[1], "failed: Another server became the leader first.");
@@ -163,7 +168,7 @@ fn a_snapshot_can_come_late_only_while_a_copy_exists_or_will_be_sent() {
     let last = |steps: &[Value], until_ms| parts_after(lesson(14), steps, until_ms).remove(2);
     let lost = "failed: Then let a copy of the snapshot arrive. No snapshot is on its way, and node-4 does not need another.";
     assert_eq!(last(&[], 700), lost);
-    assert_eq!(last(&[act(592, "duplicate"), crash(700, 0)], 1900), lost);
+    assert!(last(&[act(592, "duplicate"), crash(700, 0)], 1900).starts_with(lost));
     assert!(last(&[act(592, "drop")], 620).starts_with("open"));
 
     let restart = json!({"at_ms": 710, "do": "restart", "node": "node-4"});
@@ -195,6 +200,7 @@ fn a_cut_is_ticked_while_time_stands_still() {
         (1..5).flat_map(|id| [link("cut", 0, id, true), link("heal", 0, id, false)]).collect()
     ));
     assert!(!is_ticked((1..5).map(|id| link("cut", 0, id, false)).collect()));
+    assert!(!is_ticked((1..3).map(|id| link("cut", id, 0, false)).collect()));
     assert!(!is_ticked(vec![link("cut", 1, 0, true), link("heal", 1, 0, true)]));
 }
 
@@ -206,7 +212,7 @@ fn a_request_that_does_not_count_gets_its_reason() {
     let again = [transfer.clone(), set(740, "city", "Rome"), set(2000, "city", "Rome")];
     assert!(parts_after(lesson(16), &again, 2100)[1].starts_with("done"));
     let without_east = [transfer.clone(), crash(1000, 1), set(1100, "city", "Rome")];
-    assert!(parts_after(lesson(16), &without_east, 1500)[1].ends_with("That took 84.0 ms."));
+    assert!(parts_after(lesson(16), &without_east, 1500)[1].contains("That took 84.0 ms."));
     let mistyped = [transfer, set(1100, "city", "ROME")];
     assert!(parts_after(lesson(16), &mistyped, 1500)[1].ends_with("capitals count."));
 
@@ -238,28 +244,13 @@ fn a_task_without_names_takes_its_words_from_its_condition() {
 }
 
 #[test]
-fn no_solution_is_told_that_it_has_failed_or_came_too_early() {
-    for (stem, lesson) in Syllabus::default().lessons() {
-        let mut attempt = Attempt::new(lesson.clone(), Default::default());
-        attempt.go_to(attempt.first_page_of(lesson.cards.len() + 1));
-        let (mut run, task) = (attempt.begin_run().timeline.present().clone(), &lesson.tasks[0]);
-        let mut steps = task.solution.iter().peekable();
-        while run.judges()[0].met_at().is_none() {
-            let parts = super::checklist::checklist(Unit::Own, &attempt, &run, false);
-            assert!(
-                run.now() < task.until && parts.iter().any(|part| part.state == TaskState::Open),
-                "{stem}: {parts:?}"
-            );
-            assert!(
-                parts.iter().all(|it| it.state != TaskState::Failed && !it.note.contains("early")),
-                "{stem}: {parts:?}"
-            );
-            run.run_until(run.now() + Micros::from_millis(1), &mut Vec::new());
-            while let Some(step) = steps.next_if(|step| step.at <= run.now()) {
-                run.command(step.command.clone(), &mut Vec::new()).expect("it is possible");
-            }
-        }
-    }
+fn a_voter_is_ticked_only_once_it_can_stand_in_for_others() {
+    let change = |at_ms: u64, how: &str| json!({"at_ms": at_ms, "do": "members", how: ["node-4"]});
+    let mut steps = vec![change(700, "remove"), change(1000, "add")];
+    let is_ticked = |at_ms: &u64| parts_after(lesson(9), &steps, *at_ms)[0].starts_with("done");
+    let at_ms = (1000..1500).step_by(2).find(is_ticked).expect("node-4 gets its vote");
+    steps.extend([crash(at_ms, 2), crash(at_ms, 3), set(at_ms, "city", "Bergen")]);
+    assert!(parts_after(lesson(9), &steps, at_ms + 500).iter().all(|part| part.starts_with("done")));
 }
 
 /// The student does the first steps of a solution or of a wrong attempt, and then plays for as long as the card says so.
@@ -271,7 +262,7 @@ fn the_advice_to_play_on_never_loses_a_task() {
             let mut attempt = Attempt::new(lesson.clone(), Default::default());
             attempt.go_to(attempt.first_page_of(lesson.cards.len() + 1 + number));
             let mut runs = vec![attempt.begin_run().timeline.present().clone()];
-            for steps in task.wrong.iter().chain([&task.solution]) {
+            for steps in task.wrong.iter().map(|wrong| &wrong.steps).chain([&task.solution]) {
                 let mut run = runs[0].clone();
                 for step in steps {
                     run.run_until(step.at.max(run.now()), &mut Vec::new());
