@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
+import { choose } from "./page-actions.mjs";
 
 pageTest("A student breaks a rule, and sees why it is there", async ({ page, openPage }) => {
   await page.getByRole("button", { name: "Break it …" }).click();
@@ -14,7 +15,7 @@ pageTest("A student breaks a rule, and sees why it is there", async ({ page, ope
   const card = page.locator(".case, .foot");
   const press = (name) => card.getByRole("button", { name, exact: true }).click();
   const isBroken = (is) => (document.querySelector("[data-checks]").dataset.violations !== "0") === is;
-  await eventually(page, "three cards", () => document.querySelectorAll(".case-cards li").length === 3);
+  await eventually(page, "three steps", () => document.querySelectorAll(".case-cards li").length === 3);
   await eventually(page, "the short link", () => location.hash === "#break=one-vote-per-term");
   await eventually(page, "no law is broken yet", isBroken, false);
   assert.deepEqual(await accessibilityFindings(page), []);
@@ -48,8 +49,20 @@ pageTest("Without the rule of Figure 8, the run goes on until somebody is harmed
   });
 });
 
+pageTest("A changed run has no explanation, and a button leads back to the original", { fragment: "#break=log-up-to-date" }, async ({ page }) => {
+  const card = page.locator(".case, .foot");
+  await page.locator(".case-cards button").first().click();
+  await choose(page, "node-1", "Crash");
+  await card.getByText("You have changed this run").waitFor();
+  assert.equal(await page.locator(".case-cards li").count(), 0);
+  await card.getByRole("button", { name: "Back to the original run" }).click();
+  await page.locator(".case-cards button").first().click();
+  await card.getByRole("button", { name: "See it break" }).click();
+  await eventually(page, "a law is broken", () => document.querySelector("[data-checks]").dataset.violations !== "0");
+});
+
 pageTest("A laptop shows the whole card beside the logs, and the menu names the run in words", { viewport: { width: 1366, height: 650 }, fragment: "#break=log-up-to-date&view=laboratory" }, async ({ page }) => {
-  await eventually(page, "three cards", () => document.querySelectorAll(".case-cards li").length === 3);
+  await eventually(page, "three steps", () => document.querySelectorAll(".case-cards li").length === 3);
   const [last, logs, bar] = await Promise.all([".case-cards > li:last-child", ".logs", ".foot"].map((part) => page.locator(part).boundingBox()));
   assert.ok(logs.y >= 0 && last.x >= logs.x + logs.width && last.y + last.height <= bar.y, JSON.stringify({ last, logs, bar }));
   assert.match(await page.locator("select.scenario option:checked").textContent(), /^May a server whose log lacks entries/);

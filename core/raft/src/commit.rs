@@ -120,8 +120,12 @@ impl<R: Rules> Node<R> {
 
     fn commit_fact(&self, to: Index) -> Fact {
         let voters = self.quorum_configuration();
-        let needed = voters.quorum().saturating_sub(self.commit_slack()).max(1) as u32;
-        let holders = voters.all_voters().into_iter().filter(|id| self.match_index_of(*id) >= to).collect();
+        let needed = voters.quorum().saturating_sub(self.quorum_slack(Rule::CommitMajority)).max(1) as u32;
+        let mut holders = voters.all_voters();
+        holders.retain(|id| self.match_index_of(*id) >= to);
+        if self.broken_counts_removed_leader() {
+            holders.push(self.config.id);
+        }
         Fact::Committed { from: self.commit_index, to, holders, needed }
     }
 

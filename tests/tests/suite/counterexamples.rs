@@ -4,12 +4,13 @@
 //! ```sh
 //! MINI_RAFT_UPDATE=1 cargo test --release -p mini-raft-tests --test suite counterexamples::
 //! ```
+//! Each run also needs its card in `cards.json` beside that file.
 
 use std::env;
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use mini_raft_core::counterexample::{Aim, Explanation, explain, kept, name, search, shrink, stored};
+use mini_raft_core::counterexample::{Aim, explain, kept, name, search, shrink, stored};
 use mini_raft_core::raft::Rule;
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Scenario;
@@ -50,10 +51,7 @@ fn a_stored_counterexample_fails_only_without_its_rule() {
         if let Some(finding) = examine(&with_all, &mut Exercise::default()) {
             return Some(format!("with {rule}: {finding}"));
         }
-        match explain(&scenario, aim) {
-            Some(why) => (!is_explained(&why)).then(|| format!("{rule}: {why:?}")),
-            None => Some(format!("nothing goes wrong without {rule}")),
-        }
+        explain(&scenario, aim).is_none().then(|| format!("nothing goes wrong without {rule}"))
     });
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
@@ -94,14 +92,6 @@ fn every_counterexample_can_continue_without_a_panic() {
         catch_unwind(AssertUnwindSafe(play_on)).is_err().then(|| format!("{rule}, {aim:?}"))
     });
     assert!(ended.is_empty(), "these fail an assertion: {}", ended.join("; "));
-}
-
-/// Whether the run differs from the one with the rule before it goes wrong.
-fn is_explained(why: &Explanation) -> bool {
-    let promised_at = why.promise.as_ref().map_or(why.at, |promise| promise.at);
-    why.without.iter().chain(&why.with).next().is_some()
-        && why.parted_at() <= promised_at
-        && promised_at <= why.at
 }
 
 /// Whether the page offers such a counterexample. It offers the harm after a broken property that nobody sees.

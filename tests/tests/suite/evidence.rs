@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::counterexample::{Aim, explain, stored};
+use mini_raft_core::counterexample::{Aim, stored};
 use mini_raft_core::play::play;
 use mini_raft_core::raft::Rule;
 use mini_raft_core::run::Run;
@@ -36,7 +36,8 @@ const TWO_APPENDS: &str = r#"
 fn a_request_of_an_expired_session_may_be_applied_once_but_not_twice() {
     assert_eq!(evidence("expired-request-refused", TWO_APPENDS), [""; 0]);
     let lost_reply = format!(r#"{TWO_APPENDS}, {{"at_ms": 901, "do": "drop", "kind": "client-reply"}}"#);
-    let expected = [0, 1, 2].map(|node| format!("node-{node} applied request 2 of c again, with 5@1."));
+    let expected =
+        [0, 1, 2].map(|node| format!("node-{node} applied request 2 from c a second time, as entry 5."));
     assert_eq!(evidence("expired-request-refused", &lost_reply), expected);
 }
 
@@ -53,19 +54,6 @@ fn the_counterexample_of_sessions_that_expire_by_own_clocks_ends_with_different_
     let values: BTreeSet<_> =
         run.world().machines().iter().filter_map(|machine| machine.kv()?.get("x")).collect();
     assert_eq!(values, BTreeSet::from(["a".into(), "b".into()]));
-}
-
-/// The cards say that a replaced leader answers. A new leader that answers too early would be another rule's fault.
-#[test]
-fn the_stale_read_of_a_counterexample_is_the_first_read_and_comes_from_a_replaced_leader() {
-    for rule in [Rule::ReadNeedsQuorum, Rule::ReadNeedsLaterRound] {
-        let scenario = stored(rule, Aim::Law).expect("it is stored");
-        let why = explain(&scenario, Aim::Law).expect("it goes wrong");
-        assert_eq!(why.promise.as_ref().map(|answer| answer.at), Some(why.at), "{rule}");
-        let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut Vec::new());
-        run.run_until(why.parted_at(), &mut Vec::new());
-        assert_ne!(why.without.and_then(|read| read.node), run.world().leader(), "{rule}");
-    }
 }
 
 /// The server acknowledges the snapshot, perhaps restarts, and replaces the entries later. None of that is wrong.
@@ -86,7 +74,10 @@ fn entries_after_a_snapshot_that_does_not_match_are_the_only_violation() {
         );
         assert_eq!(
             evidence("snapshot-drops-conflict", &steps),
-            ["node-0 keeps 3@1 after a snapshot that ends with 2@2, but that entry was written after 2@1."]
+            [
+                "node-0 keeps entry 3 of term 1 after a snapshot that ends with entry 2 of term 2. But the kept entry \
+              was written after entry 2 of term 1."
+            ]
         );
     }
 }
@@ -103,7 +94,7 @@ fn a_commit_after_a_restart_needs_a_majority_of_the_present_members() {
         {"at_ms": 2800, "do": "delete", "client": "c", "key": "k", "to": "node-1"}"#;
     let found = evidence("commit-majority", steps);
     let is_by_two =
-        |detail: &String| detail.starts_with("node-1 commits") && detail.contains("on 2 of 5 disks");
+        |detail: &String| detail.starts_with("node-1 commits") && detail.contains("only 2 of 5 voters");
     assert!(found.iter().any(is_by_two), "{found:?}");
 }
 

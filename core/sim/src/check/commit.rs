@@ -10,6 +10,7 @@ use super::predecessors::Predecessors;
 use super::property::Property;
 use super::report::EventViolations;
 use super::server::KnownServers;
+use super::words::named;
 use crate::cluster::event::{Event, EventKind, SnapshotOrigin};
 
 /// The entries that leaders have committed.
@@ -174,7 +175,7 @@ impl Commits {
             if predecessors.has_begun_late() && index <= server.log_end.index {
                 return;
             }
-            let detail = format!("{leader} commits index {index}; its log ends with {}.", server.log_end);
+            let detail = format!("{leader} commits entry {index}, but its log ends before that entry.");
             report.broken(Property::Durability, detail, [index], [leader]);
             return;
         };
@@ -224,16 +225,32 @@ impl Commits {
             report.broken(
                 Property::Durability,
                 format!(
-                    "{leader} commits {entry}, which is on {} of {} disks; {} are a majority.",
-                    holders.len(),
-                    voters.len(),
-                    voters.len() / 2 + 1
+                    "{leader} commits entry {}, although {}",
+                    entry.index,
+                    too_few_copies(holders.len(), voters, configuration)
                 ),
                 [entry.index],
                 std::iter::once(leader).chain(holders),
             );
         }
     }
+}
+
+/// Says how many of these voters of a configuration have an entry on disk, and how many must have it.
+fn too_few_copies(copies: usize, voters: &[NodeId], configuration: &Configuration) -> String {
+    let voter = if !configuration.is_joint() {
+        "voter"
+    } else if voters == configuration.voters() {
+        "new voter"
+    } else {
+        "old voter"
+    };
+    if copies == 0 {
+        return format!("no {voter} has it on disk.");
+    }
+    let have = if copies == 1 { "has" } else { "have" };
+    let count = voters.len();
+    format!("only {copies} of {count} {voter}s {have} it on disk. A majority is {}.", count / 2 + 1)
 }
 
 /// Reports that the leader of `term` lacks what was committed in the term `earlier`: the entries after the index
@@ -248,9 +265,9 @@ fn report_incomplete_leader(
 ) {
     let first = common.next();
     let missing = if first == committed.index {
-        committed.to_string()
+        format!("{}. That entry", named(committed))
     } else {
-        format!("the entries from {first} on to {committed}")
+        format!("entries {first} to {last}. Entry {last}", last = committed.index)
     };
     let reason = if earlier == Term::ZERO {
         "safe from the start".to_owned()
@@ -259,7 +276,7 @@ fn report_incomplete_leader(
     };
     report.broken(
         Property::LeaderCompleteness,
-        format!("{leader} leads term {term} without {missing}, {reason}."),
+        format!("{leader} leads term {term}, but lacks {missing} was {reason}."),
         [first, committed.index],
         [leader],
     );
@@ -269,7 +286,7 @@ fn check_monotonic(node: NodeId, what: &str, before: Index, after: Index, report
     if after < before {
         report.broken(
             Property::CommitMonotonic,
-            format!("{node} had {what} up to index {before}, and went back to {after}."),
+            format!("{node} had {what} its log up to index {before}, but went back to index {after}."),
             [after, before],
             [node],
         );
@@ -308,7 +325,10 @@ mod tests {
         assert_eq!(history.broken(), [""; 0]);
         history.leads(2, 3);
         assert_eq!(history.broken(), ["leader-completeness"]);
-        assert_eq!(history.details(), ["node-2 leads term 3 without 1@1, committed in term 1."]);
+        assert_eq!(
+            history.details(),
+            ["node-2 leads term 3, but lacks entry 1 of term 1. That entry was committed in term 1."]
+        );
     }
 
     /// A leader of an earlier term that is elected late does not need entries committed in later terms.
@@ -342,7 +362,10 @@ mod tests {
             let mut history = History::new();
             history.leads(0, 1).stores(0, &[(1, 1)]).stores(1, &[(1, 1)]).leads(2, 2);
             end(&mut history).commits(0, 1);
-            assert_eq!(history.details(), ["node-2 leads term 2 without 1@1, committed in term 1."]);
+            assert_eq!(
+                history.details(),
+                ["node-2 leads term 2, but lacks entry 1 of term 1. That entry was committed in term 1."]
+            );
         }
     }
 
@@ -363,8 +386,8 @@ mod tests {
         assert_eq!(
             history.details(),
             [
-                "node-2 leads term 3 without 2@1, safe from the start.",
-                "node-0 had entries up to 2 on its disk, safe from the start, and has them up to 1 now."
+                "node-2 leads term 3, but lacks entry 2 of term 1. That entry was safe from the start.",
+                "node-0 had the log up to entry 2 on its disk, which was safe from the start. Now its disk has it only up to entry 1."
             ]
         );
     }
@@ -430,7 +453,10 @@ mod tests {
         let mut history = History::new();
         history.leads(0, 1).stores(0, &[(1, 1)]).appends(1, &[(1, 1)]).commits(0, 1);
         assert_eq!(history.broken(), ["durability"]);
-        assert_eq!(history.details(), ["node-0 commits 1@1, which is on 1 of 3 disks; 2 are a majority."]);
+        assert_eq!(
+            history.details(),
+            ["node-0 commits entry 1, although only 1 of 3 voters has it on disk. A majority is 2."]
+        );
     }
 
     /// The leader's own disk need not be in the majority (thesis 10.2.1). A disk that was wiped still counts, even if

@@ -10,6 +10,7 @@ use super::predecessors::Predecessors;
 use super::property::Property;
 use super::report::EventViolations;
 use super::server::{KnownServer, KnownServers};
+use super::words::extent;
 use crate::cluster::event::{Endpoint, Event, EventKind, NetworkPayload};
 
 /// The known state of each server's disk, besides the end of its log.
@@ -150,7 +151,7 @@ impl DurabilityCheck {
             report.broken(
                 Property::Durability,
                 format!(
-                    "{voter} tells {candidate} that it has its vote in term {term}, but this vote is not on disk."
+                    "{voter} gives {candidate} its vote in term {term}, but has not saved this vote to disk."
                 ),
                 [],
                 [voter, candidate],
@@ -169,7 +170,7 @@ impl DurabilityCheck {
         if !kept {
             report.broken(
                 Property::Durability,
-                format!("The vote of {node} for {candidate} in term {term} was on its disk, and is not now."),
+                format!("{node} had saved its vote for {candidate} in term {term}, but restarts without it."),
                 [],
                 [node, *candidate],
             );
@@ -205,7 +206,7 @@ fn check_acknowledgement(
     if durable < index {
         report.broken(
             Property::Durability,
-            format!("{node} acknowledges entries up to {index}; on its disk they are up to {durable}."),
+            format!("{node} confirms the log up to entry {index}, but its disk has {}.", extent(durable)),
             [durable.next(), index],
             [node],
         );
@@ -231,13 +232,13 @@ fn check_committed_kept(
     let after = predecessors.common(last, committed);
     if after < before {
         let had = if commits.are_all_given() {
-            format!("entries up to {before} on its disk, safe from the start")
+            format!("the log up to entry {before} on its disk, which was safe from the start")
         } else {
-            format!("committed entries up to {before} on its disk")
+            format!("the committed log up to entry {before} on its disk")
         };
         report.broken(
             Property::Durability,
-            format!("{node} had {had}, and has them up to {after} now."),
+            format!("{node} had {had}. Now its disk has {}.", extent(after)),
             [after.next(), before],
             [node],
         );
@@ -261,8 +262,9 @@ fn check_log_after_restart(
         report.broken(
             Property::Durability,
             format!(
-                "The log on the disk of {node} ended with {}; it found it up to {found}.",
-                server.disk_end
+                "{node} had saved its log up to entry {}. After the restart, its disk has {}.",
+                server.disk_end.index,
+                extent(found)
             ),
             [found.next(), kept],
             [node],
@@ -308,7 +310,7 @@ mod tests {
         assert_eq!(history.broken(), [""; 0]);
         history.acknowledges(0, 1, 2);
         assert_eq!(history.broken(), ["durability"]);
-        let expected = "node-0 acknowledges entries up to 2; on its disk they are up to 1.";
+        let expected = "node-0 confirms the log up to entry 2, but its disk has it only up to entry 1.";
         assert_eq!(history.details(), [expected]);
     }
 

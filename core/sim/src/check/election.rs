@@ -1,11 +1,12 @@
 //! Checks of election-safety, vote-once and term-monotonic.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use mini_raft_protocol::{Body, Fact, HardState, NodeId, RoleName, Term};
 
 use super::property::Property;
 use super::report::EventViolations;
+use super::words::other_or;
 use crate::cluster::event::{Endpoint, Event, EventKind, NetworkPayload};
 
 /// The leaders and votes of each term, and the term of each server.
@@ -19,6 +20,8 @@ use crate::cluster::event::{Endpoint, Event, EventKind, NetworkPayload};
 pub(super) struct Elections {
     leaders: BTreeMap<Term, NodeId>,
     votes: BTreeMap<(Term, NodeId), NodeId>,
+    /// The further votes that were reported, by term, voter and candidate. One vote shows in several events.
+    reported: BTreeSet<(Term, NodeId, NodeId)>,
     terms: BTreeMap<NodeId, ServerTerms>,
 }
 
@@ -85,7 +88,10 @@ impl Elections {
                 return;
             }
             // The server lost its disk and has joined again, so it counts as a new voter.
-            EventKind::Fact(Fact::AdmittedAnew { .. }) => self.votes.retain(|(_, voter), _| *voter != node),
+            EventKind::Fact(Fact::AdmittedAnew { .. }) => {
+                self.votes.retain(|(_, voter), _| *voter != node);
+                self.reported.retain(|(_, voter, _)| *voter != node);
+            }
             EventKind::Fact(_)
             | EventKind::Append { .. }
             | EventKind::Truncate { .. }
@@ -104,7 +110,7 @@ impl Elections {
         if leader != node {
             report.broken(
                 Property::ElectionSafety,
-                format!("{node} became leader of term {term}, which {leader} leads or led."),
+                format!("{node} became the leader of term {term}, but {leader} had already won that term."),
                 [],
                 [leader, node],
             );
@@ -118,10 +124,13 @@ impl Elections {
     /// old terms.
     fn check_vote(&mut self, voter: NodeId, term: Term, candidate: NodeId, report: &mut EventViolations<'_>) {
         let first = *self.votes.entry((term, voter)).or_insert(candidate);
-        if first != candidate {
+        if first != candidate && self.reported.insert((term, voter, candidate)) {
+            // The order is not known: a candidate's own vote may show only when it wins.
+            let [one, other] = if first == voter { [candidate, first] } else { [first, candidate] };
+            let other = other_or("itself", voter, other);
             report.broken(
                 Property::VoteOnce,
-                format!("{voter} votes for {candidate} in term {term}, after voting for {first} in it."),
+                format!("In term {term}, {voter} has voted for both {one} and {other}."),
                 [],
                 [voter, first, candidate],
             );
@@ -132,6 +141,7 @@ impl Elections {
         {
             self.votes.pop_first();
         }
+        self.reported.retain(|(term, ..)| term.0 >= oldest);
     }
 
     /// Records that a server has voted or acknowledged entries in this term, so that no crash may take it back
@@ -162,7 +172,7 @@ impl Elections {
             report.broken(
                 Property::TermMonotonic,
                 format!(
-                    "{node} found term {} on its disk, though it made a promise in term {}.",
+                    "{node} restarts in term {}, although it has voted or confirmed entries in term {}.",
                     found.current_term, terms.promised
                 ),
                 [],
@@ -177,6 +187,14 @@ impl Elections {
 mod tests {
     use super::super::history::History;
 
+    /// A vote is saved, and then sent.
+    #[test]
+    fn a_second_vote_is_reported_once() {
+        let mut history = History::new();
+        history.in_term(0, 1).votes(0, 1, 0).votes(0, 1, 2).grants(0, 1, 2);
+        assert_eq!(history.details(), ["In term 1, node-0 has voted for both node-2 and itself."]);
+    }
+
     /// Two leaders in one term violate election-safety. One leader in each of two terms does not, nor a leader that is
     /// reported twice.
     #[test]
@@ -186,7 +204,10 @@ mod tests {
         assert_eq!(history.broken(), [""; 0]);
         history.leads(2, 2);
         assert_eq!(history.broken(), ["election-safety"]);
-        assert_eq!(history.details(), ["node-2 became leader of term 2, which node-1 leads or led."]);
+        assert_eq!(
+            history.details(),
+            ["node-2 became the leader of term 2, but node-1 had already won that term."]
+        );
     }
 
     /// A second vote in the same term violates vote-once, whether it is sent or on disk. The same vote again does not.

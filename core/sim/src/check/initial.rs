@@ -48,7 +48,8 @@ impl EarlierElections {
         }
         if let Some(holder) = self.terms.get(term) {
             let detail = format!(
-                "{node} became leader of term {term}, which had a leader before: {holder} began with an entry of it."
+                "{node} became the leader of term {term}, but that term had a leader before: {holder} began with an \
+                 entry of it."
             );
             report.broken(Property::ElectionSafety, detail, [], [node]);
         }

@@ -6,6 +6,7 @@ use super::predecessors::{Mismatch, Predecessors};
 use super::property::Property;
 use super::report::EventViolations;
 use super::server::{KnownServer, KnownServers};
+use super::words::named;
 use crate::cluster::event::{Event, EventKind, SnapshotOrigin};
 
 /// Checks a change of a log, and records new entries.
@@ -33,8 +34,10 @@ pub(super) fn observe(
         EventKind::Fact(Fact::SnapshotInstalled { last_included, kept: 1.. }) => {
             if let Some((kept, before)) = server.first_stray_entry(*last_included, predecessors) {
                 let detail = format!(
-                    "{node} keeps {kept} after a snapshot that ends with {last_included}, but that entry was written \
-                     after {before}."
+                    "{node} keeps {} after a snapshot that ends with {}. But the kept entry was written after {}.",
+                    named(kept),
+                    named(*last_included),
+                    named(before)
                 );
                 report.broken(Property::LogMatching, detail, [kept.index], [node]);
             }
@@ -74,7 +77,11 @@ fn removed_entries(
         EventKind::Snapshot { last_included, origin: SnapshotOrigin::Installed }
             if !predecessors.contains(end, *last_included) =>
         {
-            let how = format!("replaced its log, which ends with {end}, by a snapshot up to {last_included}");
+            let how = format!(
+                "replaced its log, which ends with {}, by a snapshot up to {}",
+                named(end),
+                named(*last_included)
+            );
             Some((last_included.index, how))
         }
         _ => None,
@@ -99,18 +106,17 @@ fn check_and_record(
 }
 
 fn describe(node: NodeId, before: EntryId, entry: EntryId, mismatch: Mismatch) -> String {
+    let place = format!("In the log of {node}, {}", named(entry));
+    let before = named(before);
     match mismatch {
-        Mismatch::OutOfOrder => format!("In the log of {node}, entry {entry} comes right after {before}."),
+        Mismatch::OutOfOrder => format!("{place} comes right after {before}."),
         Mismatch::Predecessor { elsewhere: Some(elsewhere) } => {
-            format!("In the log of {node}, entry {entry} follows {before}; elsewhere it follows {elsewhere}.")
+            format!("{place} follows {before}. In another log, the same entry follows {}.", named(elsewhere))
         }
-        Mismatch::Predecessor { elsewhere: None } => format!(
-            "{node} has an entry {entry} after {before}; elsewhere term {} starts at a later index.",
-            entry.term
-        ),
-        Mismatch::Content => {
-            format!("Entry {entry} of {node} carries something else than in another log.")
+        Mismatch::Predecessor { elsewhere: None } => {
+            format!("{place} follows {before}. In another log, term {} begins at a later index.", entry.term)
         }
+        Mismatch::Content => format!("{place} holds something different from the same entry of another log."),
     }
 }
 
@@ -166,7 +172,10 @@ mod tests {
         assert_eq!(history.broken(), ["log-matching"]);
         assert_eq!(
             history.details(),
-            ["In the log of node-1, entry 3@3 follows 2@2; elsewhere it follows 2@1."]
+            [
+                "In the log of node-1, entry 3 of term 3 follows entry 2 of term 2. In another log, the same entry \
+              follows entry 2 of term 1."
+            ]
         );
     }
 

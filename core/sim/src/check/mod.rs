@@ -30,6 +30,7 @@ mod requests;
 mod sequence;
 mod server;
 mod state;
+mod words;
 
 #[cfg(test)]
 mod history;

@@ -108,13 +108,13 @@ impl Requests {
         if is_refusal(outcome) && !has_changed_data {
             return None;
         }
-        let id = entry.id();
+        let index = entry.index;
         let last = match past.last.get(&client) {
             Some((last, first_outcome)) if request == *last && !has_changed_data => {
                 return (outcome != first_outcome).then(|| {
                     format!(
-                        "Request {request} of {client}, retried with {id}, came to \"{outcome}\" on {node}; the first \
-                         time it came to \"{first_outcome}\"."
+                        "Entry {index} repeats request {request} from {client}, and {node} gets the result \
+                         \"{outcome}\". The first time, the result was \"{first_outcome}\"."
                     )
                 });
             }
@@ -127,8 +127,12 @@ impl Requests {
                 last_in_cluster?
             }
         };
-        let again = if last == request { "again".to_owned() } else { format!("after its request {last}") };
-        Some(format!("{node} applied request {request} of {client} {again}, with {id}."))
+        let again = if last == request {
+            "a second time".to_owned()
+        } else {
+            format!("after the later request {last}")
+        };
+        Some(format!("{node} applied request {request} from {client} {again}, as entry {index}."))
     }
 
     /// Gives a server the past of the snapshot up to `index` that `owner` has.
@@ -154,12 +158,12 @@ impl Requests {
             // Only the outcome of a client's last request is remembered, so a late answer cannot be checked.
             Some((last, _)) if *last > request => return,
             Some((last, outcome)) if *last == request && outcome == answered => return,
-            Some((last, outcome)) if *last == request => format!("the first time it came to \"{outcome}\""),
-            _ => "it was never applied".to_owned(),
+            Some((last, outcome)) if *last == request => format!("its result was \"{outcome}\""),
+            _ => "has never applied it".to_owned(),
         };
         report.broken(
             Property::ExactlyOnce,
-            format!("{node} tells {client} that its request {request} came to \"{answered}\"; {wrong}."),
+            format!("{node} answers request {request} from {client} with \"{answered}\", but {wrong}."),
             [],
             [node],
         );
@@ -224,8 +228,8 @@ mod tests {
         assert_eq!(
             history.details(),
             [
-                "node-0 applied request 1 of c1 again, with 2@1.",
-                "node-1 applied request 1 of c1 again, with 2@1."
+                "node-0 applied request 1 from c1 a second time, as entry 2.",
+                "node-1 applied request 1 from c1 a second time, as entry 2."
             ]
         );
     }
@@ -248,7 +252,10 @@ mod tests {
         history.applies(0, (1, 1), &append("c1", 2, "b")).applies(0, (1, 2), &append("c1", 1, "a"));
         assert_eq!(history.broken(), [""; 0]);
         history.applies_without_session(0, (1, 3), &append("c1", 1, "a"));
-        assert_eq!(history.details(), ["node-0 applied request 1 of c1 after its request 2, with 3@1."]);
+        assert_eq!(
+            history.details(),
+            ["node-0 applied request 1 from c1 after the later request 2, as entry 3."]
+        );
     }
 
     /// A server that tells a client another outcome than the first, or the outcome of a request that was never applied,
@@ -268,7 +275,7 @@ mod tests {
         history.answers(0, "c1", 1, Outcome::Done);
         assert_eq!(
             history.details(),
-            ["node-0 tells c1 that its request 1 came to \"done\"; it was never applied."]
+            ["node-0 answers request 1 from c1 with \"done\", but has never applied it."]
         );
     }
 
@@ -278,7 +285,10 @@ mod tests {
         let mut history = History::new();
         history.applies(0, (1, 1), &swap(1, None, "a")).applies(0, (1, 2), &append("c1", 2, "b"));
         history.applies_without_session(0, (1, 3), &swap(1, None, "a"));
-        assert_eq!(history.details(), ["node-0 applied request 1 of c1 after its request 2, with 3@1."]);
+        assert_eq!(
+            history.details(),
+            ["node-0 applied request 1 from c1 after the later request 2, as entry 3."]
+        );
     }
 
     #[test]
@@ -299,7 +309,7 @@ mod tests {
         history.applies(0, (1, 1), &first).applies(1, (2, 1), &second).answers(1, "c2", 1, Outcome::Done);
         assert_eq!(history.broken(), ["state-machine-safety"]);
         history.applies(1, (2, 2), &first).answers(1, "c1", 1, Outcome::Done);
-        assert_eq!(history.details()[1..], ["node-1 applied request 1 of c1 again, with 2@2."]);
+        assert_eq!(history.details()[1..], ["node-1 applied request 1 from c1 a second time, as entry 2."]);
     }
 
     #[test]
@@ -308,6 +318,6 @@ mod tests {
         let mut history = History::new();
         history.applies(0, (1, 1), &request).compacts(0, (1, 1)).gets_snapshot(1, 0, (1, 1));
         history.applies_without_session(1, (1, 2), &request);
-        assert_eq!(history.details(), ["node-1 applied request 1 of c1 again, with 2@1."]);
+        assert_eq!(history.details(), ["node-1 applied request 1 from c1 a second time, as entry 2."]);
     }
 }

@@ -9,6 +9,7 @@ use super::property::Property;
 use super::report::EventViolations;
 use super::requests::Requests;
 use super::sequence::Sequence;
+use super::words::other_or;
 use crate::cluster::event::{Event, EventKind};
 use crate::kv::Outcome;
 
@@ -128,15 +129,17 @@ fn applied_content(entry: &Entry) -> u64 {
 
 /// Returns the evidence if this server applies another entry than the first server did at this index.
 fn different_entry(node: NodeId, entry: &Entry, applied: &AppliedEntry) -> Option<String> {
-    let id = entry.id();
-    let AppliedEntry { by, term, .. } = applied;
-    if *term != entry.term {
+    let index = entry.index;
+    let by = || other_or("it", node, applied.by);
+    if applied.term != entry.term {
         Some(format!(
-            "{node} applied {id} at index {}, where {by} applied an entry of term {term}.",
-            id.index
+            "At index {index}, {node} applied an entry of term {}. Earlier, {} applied one of term {} there.",
+            entry.term,
+            by(),
+            applied.term
         ))
     } else if applied.content != applied_content(entry) {
-        Some(format!("{node} applied another command with {id} than {by}."))
+        Some(format!("At index {index}, {node} applied a different command than {} did earlier.", by()))
     } else {
         None
     }
@@ -150,18 +153,22 @@ fn different_state(
     digest: u64,
     applied: &AppliedEntry,
 ) -> Option<String> {
-    let id = entry.id();
-    let by = applied.by;
+    let index = entry.index;
+    let by = || other_or("it", node, applied.by);
     if applied.digest != digest {
-        return Some(format!("{node} came to another state than {by} with {id}."));
+        return Some(format!(
+            "After entry {index}, {node} has different data than {} had earlier after the same entry.",
+            by()
+        ));
     }
     match (outcome?, applied.outcome.as_ref()?) {
         // Both servers refuse the request. The time only helps the client to open a new session.
         (Outcome::Expired(_), Outcome::Expired(_)) => None,
         (ours, theirs) if ours == theirs => None,
-        (ours, theirs) => {
-            Some(format!("The command of {id} came to \"{ours}\" on {node}, but to \"{theirs}\" on {by}."))
-        }
+        (ours, theirs) => Some(format!(
+            "For entry {index}, {node} gets the result \"{ours}\". Earlier, {} got \"{theirs}\".",
+            by()
+        )),
     }
 }
 
@@ -206,7 +213,22 @@ mod tests {
         history.applies(0, (1, 1), &append("c1", 1, "a")).applies(0, (1, 2), &append("c1", 2, "b"));
         history.machines[1].apply(&append("c9", 1, "x").encode());
         history.applies(1, (1, 1), &append("c1", 1, "a")).applies(1, (1, 2), &append("c1", 2, "b"));
-        assert_eq!(history.details(), ["node-1 came to another state than node-0 with 1@1."]);
+        assert_eq!(
+            history.details(),
+            ["After entry 1, node-1 has different data than node-0 had earlier after the same entry."]
+        );
+    }
+
+    /// After a restart, a server applies its log again.
+    #[test]
+    fn a_server_differs_from_its_former_self() {
+        let mut history = History::new();
+        history.applies(0, (1, 1), &append("c1", 1, "a")).crashes(0).restarts(0, 1, None, (0, 0));
+        history.machines[0] = Default::default();
+        history.machines[0].apply(&append("c9", 1, "x").encode());
+        history.applies(0, (1, 1), &append("c1", 1, "a"));
+        let expected = "After entry 1, node-0 has different data than it had earlier after the same entry.";
+        assert_eq!(history.details(), [expected]);
     }
 
     #[test]
@@ -219,7 +241,7 @@ mod tests {
         history.reports(2, (1, 1), &request, Outcome::TooLong);
         assert_eq!(
             history.details(),
-            ["The command of 1@1 came to \"too long\" on node-2, but to \"session expired\" on node-0."]
+            ["For entry 1, node-2 gets the result \"too long\". Earlier, node-0 got \"session expired\"."]
         );
     }
 }

@@ -206,7 +206,7 @@ mod tests {
         let stale = stale.end.clone().expect("it ended");
         assert_eq!(stale.result, Ok(Outcome::Value(Some("old".into()))));
         let why = stale.broken.expect("it is marked");
-        assert!(why.why.contains("should have seen \"new\""), "{why:?}");
+        assert!(why.why.contains("should have got \"new\""), "{why:?}");
     }
 
     #[test]

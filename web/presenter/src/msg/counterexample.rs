@@ -12,7 +12,7 @@ pub enum CounterexampleMsg {
     /// Searches for another counterexample.
     Search,
     StopSearch,
-    /// Goes to the moment before the property breaks.
+    /// Goes to the moment before the property breaks. If the run was changed, the original one returns.
     GoBefore,
     /// Shows the same steps with all rules beside the run.
     Compare,

@@ -8,7 +8,7 @@ use mini_raft_core::sim::event::{ClientAnswer, ClientError, MessageKind, Snapsho
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
 
 use super::fact::fact;
-use super::labels::{endpoint, full_stop, outcome_words};
+use super::labels::{endpoint, finding, full_stop, outcome_words};
 use super::sentence::{Sentence, because, detailed, plain};
 use super::{
     capital, entries, enumerated, listed, message_name, op, payload_label, percent, property, refusal,
@@ -16,7 +16,6 @@ use super::{
 };
 use crate::i18n::is_translated;
 use crate::msg::is_you;
-use crate::stored_english::finding;
 use crate::{t, tr, trn};
 
 /// Describes any past event of `run` in a sentence. Only the run knows why a step was impossible.

@@ -165,6 +165,23 @@ pub(crate) fn client(id: &str) -> &str {
     if CLIENTS.contains(&id) { t!("name of the user's client" => "you") } else { id }
 }
 
+/// Returns the finding of a check, in which each of the user's clients is called "you". A finding is always in English.
+pub(crate) fn finding(detail: &str) -> String {
+    // Keys and values are quoted, and come after the client. They stay as the user wrote them.
+    let (words, quoted) = detail.split_at(detail.find('"').unwrap_or(detail.len()));
+    let mut finding = String::new();
+    for word in words.split_inclusive(' ') {
+        let name = word.trim_end_matches([' ', ',']);
+        if CLIENTS.contains(&name) {
+            finding += if finding.is_empty() { "You" } else { "you" };
+            finding += &word[name.len()..];
+        } else {
+            finding += word;
+        }
+    }
+    finding + quoted
+}
+
 /// Returns the name of a sender or a receiver, for a sentence.
 pub(crate) fn endpoint(endpoint: &Endpoint) -> String {
     match endpoint {

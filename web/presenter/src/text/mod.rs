@@ -50,6 +50,7 @@ mod sentence;
 
 pub(crate) use event::{brief_event, drop_reason, event_in};
 pub use event::{command, event, outcome};
+pub(crate) use labels::finding;
 pub use literals::literals;
 pub(crate) use message::message;
 pub use message::message_name;

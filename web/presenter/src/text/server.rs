@@ -69,7 +69,7 @@ pub fn violation(property: Property) -> &'static str {
         Property::LogMatching => t!("its log did not match"),
         Property::CommitMonotonic => t!("undid or skipped a commit"),
         Property::TermMonotonic => t!("its term went back"),
-        Property::Durability => t!("promised, but not on disk"),
+        Property::Durability => t!("broke the guarantee “Durability”"),
         Property::Linearizability => t!("gave a wrong answer"),
     }
 }

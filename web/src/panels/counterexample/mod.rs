@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use mini_raft_presenter::msg::{CounterexampleMsg, Msg};
 use mini_raft_presenter::panels::counterexample::view::{
-    CounterexampleView, ExplanationCardView, SearchView, counterexample_view,
+    CounterexampleView, SearchView, StepView, counterexample_view,
 };
 use mini_raft_presenter::text::count;
 use mini_raft_presenter::{t, trn};
@@ -59,25 +59,20 @@ pub fn Counterexample() -> impl IntoView {
     }
 }
 
-/// One of the three sentences that explain the run. A click leads to its moment.
+/// One moment of the run. A click leads there.
 #[component]
-fn Card(card: ExplanationCardView) -> impl IntoView {
+fn Step(step: StepView) -> impl IntoView {
     let dispatcher = use_dispatcher();
-    let ExplanationCardView { title, at, lines, labels, begins_in_english, show_msg } = card;
+    let StepView { at, say, is_english, verdict, show_msg } = step;
     let go = move |_| dispatcher.send(show_msg.clone());
-    let lines = lines.into_iter().enumerate().map(|(position, line)| {
-        let is_english = begins_in_english && position == 0;
-        let label = labels.get(position).map(|label| view! { <b>{*label}</b>" " });
-        view! { <span lang=is_english.then_some("en")>{label}{sentence(line)}</span> }
-    });
     view! {
         <li>
             <button type="button" on:click=go>
-                <b>{sentence(title)}</b>
-                <small>{at}</small>
-                {lines.collect_view()}
+                <small>{at}</small>" "
+                <span lang=is_english.then_some("en")>{sentence(say)}</span>
+                {(!verdict.is_empty()).then(|| view! { " "<b>{sentence(verdict)}</b> })}
             </button>
-            {begins_in_english.then(EnglishNote)}
+            {is_english.then(EnglishNote)}
         </li>
     }
 }
@@ -85,28 +80,27 @@ fn Card(card: ExplanationCardView) -> impl IntoView {
 #[component]
 pub fn CounterexampleButton() -> impl IntoView {
     let view = use_view();
-    let send = use_send();
     let dispatcher = use_dispatcher();
-    let has_run = move || !view.read().cards.is_empty();
     let go_on = move |_| {
         browser::reveal_stage();
-        match view.read_untracked().next.clone() {
-            Some((_, msg)) => dispatcher.send(msg),
-            None => send(CounterexampleMsg::GoBefore),
+        let next = view.read_untracked().next.clone();
+        if let Some((_, msg)) = next {
+            dispatcher.send(msg);
         }
     };
-    let next = move || view.read().next.as_ref().map_or(t!("Once more"), |(name, _)| *name);
-    view! { <button class="case-next primary" type="button" disabled=move || !has_run() on:click=go_on>{next}</button> }
+    let label = move || view.read().next.as_ref().map_or(t!("See it break"), |(label, _)| *label);
+    let has_no_run = move || view.read().next.is_none();
+    view! { <button class="case-next primary" type="button" disabled=has_no_run on:click=go_on>{label}</button> }
 }
 
-/// The steps of the explanation.
+/// The steps of the run.
 #[component]
 fn Explanation(view: Memo<CounterexampleView>) -> impl IntoView {
-    let cards = Memo::new(move |_| view.read().cards.clone());
+    let steps = Memo::new(move |_| view.read().steps.clone());
     let is_broken = use_run().view(Refresh::Event, |session| {
         session.counterexample().is_some_and(|case| case.is_broken(session.run()))
     });
-    // The last card says what has just broken. The stage wins where the window has no room for both.
+    // The last step says what has just broken. The stage wins where the window has no room for both.
     effect(move || {
         if is_broken.get() {
             request_animation_frame(|| {
@@ -119,7 +113,10 @@ fn Explanation(view: Memo<CounterexampleView>) -> impl IntoView {
         <div class="details">
             <div class="lesson-now" data-details="">
                 <OtherRuns view/>
-                <ol class="case-cards">{move || cards.get().into_iter().map(|card| view! { <Card card/> }).collect_view()}</ol>
+                <Show when=move || view.read().is_changed>
+                    <p>{t!("You have changed this run, so the explanation no longer applies.")}</p>
+                </Show>
+                <ol class="case-cards">{move || steps.get().into_iter().map(|step| view! { <Step step/> }).collect_view()}</ol>
             </div>
         </div>
     }
@@ -128,7 +125,7 @@ fn Explanation(view: Memo<CounterexampleView>) -> impl IntoView {
 #[component]
 fn OtherRuns(view: Memo<CounterexampleView>) -> impl IntoView {
     let send = use_send();
-    let has_run = move || !view.read().cards.is_empty();
+    let has_run = move || !view.read().steps.is_empty();
     view! {
         <div class="case-more" role="group" aria-label=t!("More about this rule")>
             <button

@@ -5,7 +5,6 @@
 //! ends, or when another one ends that may have come after it. When an operation ends, only the states that explain its
 //! outcome stay. If none is left, no order explains what the clients saw.
 
-use std::fmt;
 use std::sync::Arc;
 
 use crate::kv::{self, ClientId, Op, Outcome};
@@ -17,7 +16,7 @@ const PENDING_MAX: usize = u64::BITS as usize;
 /// The maximum number of possibilities to search when an operation ends.
 const LINEARIZATIONS_MAX: usize = 1_000;
 
-/// The number of changes that the evidence names.
+/// The number of possible values that the evidence names.
 const EVIDENCE_MAX: usize = 3;
 
 /// The result of the search after an event.
@@ -72,8 +71,6 @@ struct Linearization {
     /// The values that each read under way may have seen since it began, by position. For a compare-and-set, `None`
     /// means that it may have failed.
     seen: Vec<(usize, Option<Arc<str>>)>,
-    /// The last changes of the order, the newest last.
-    last: [Option<Arc<KeyOperation>>; EVIDENCE_MAX],
 }
 
 /// How an operation ended, which an order must explain.
@@ -291,8 +288,6 @@ impl KeyHistory {
         };
         let mut after = Linearization { value, ..before.clone() };
         after.done |= 1 << slot;
-        after.last.rotate_left(1);
-        after.last[EVIDENCE_MAX - 1] = Some(operation.clone());
         for (other, under_way) in self.under_way.iter().enumerate() {
             if let Some(PendingOperation { operation, never_answered: false, .. }) = under_way {
                 after.record_seen(other, &operation.op);
@@ -354,47 +349,39 @@ impl KeyHistory {
         })
     }
 
-    /// Returns the evidence: the outcome of the operation, the possible outcomes, and an order that explains all
-    /// earlier operations. `slot` is its position among those under way. `tried` has the states that failed to explain
-    /// it, at least one.
+    /// Returns the evidence: the outcome of the operation, and the values that the key can have had. `slot` is its
+    /// position among those under way. `tried` has the states that failed to explain it, at least one.
     fn describe_violation(&self, slot: usize, end: OperationEnd<'_>, tried: &[Linearization]) -> Judgement {
         let Some(PendingOperation { operation, .. }) = &self.under_way[slot] else {
             // Not reached: the slot is emptied only after the search.
             return Judgement::Impossible { why: String::new(), expected: Vec::new() };
         };
         let mut held = possible_values(tried, slot, &operation.op);
+        let has_more = held.len() > EVIDENCE_MAX;
         held.truncate(EVIDENCE_MAX);
-        let came_to = match end {
-            OperationEnd::Answered(outcome) => format!("came to {outcome}"),
-            // `Over` does not get here, because every state explains it.
-            OperationEnd::Rejected | OperationEnd::Over => "was rejected".to_owned(),
-        };
-        let others = self.under_way.iter().flatten().count() - 1;
-        let values = held.iter().map(shown).collect::<Vec<_>>().join(" or ");
-        let (mut why, expected) = match end {
-            OperationEnd::Answered(Outcome::Value(_)) => {
-                (format!("{operation} {came_to} and should have seen {values}"), held)
+        let mut values = held.iter().map(shown).collect::<Vec<_>>().join(" or ");
+        if has_more {
+            values.push_str(" or another value that was being written");
+        }
+        let asked = format!("{} {}", operation.client, asked(&operation.op));
+        let answer = match end {
+            OperationEnd::Answered(Outcome::Value(value)) => {
+                let why = format!("{asked} and got {}, but should have got {values}.", shown(value));
+                return Judgement::Impossible { why, expected: held };
             }
-            _ => (format!("{operation} {came_to}, but the key held {values}"), Vec::new()),
+            OperationEnd::Answered(outcome) => format!("The answer was \"{outcome}\""),
+            // `Over` does not get here, because every state explains it.
+            OperationEnd::Rejected | OperationEnd::Over => "The request was rejected".to_owned(),
         };
-        if others > 0 {
-            why.push_str(", in whatever order the others under way took effect");
-        }
-        // One state is enough as an example. It remembers only the last changes of its order.
-        let order: Vec<String> = tried[0].last.iter().flatten().map(|change| change.to_string()).collect();
-        if !order.is_empty() {
-            why.push_str(". The order that explains all before it ends with ");
-            why.push_str(&order.join(", "));
-        }
-        why.push('.');
-        Judgement::Impossible { why, expected }
+        let why = format!("{asked}. {answer}, but the key held {values}.");
+        Judgement::Impossible { why, expected: Vec::new() }
     }
 }
 
 impl Linearization {
     /// Returns the state in which the key has this value, and nothing under way has taken effect.
     fn of(value: Option<Arc<str>>) -> Linearization {
-        Linearization { value, done: 0, seen: Vec::new(), last: [const { None }; EVIDENCE_MAX] }
+        Linearization { value, done: 0, seen: Vec::new() }
     }
 
     fn is_done(&self, slot: usize) -> bool {
@@ -418,16 +405,17 @@ impl Linearization {
     }
 }
 
-impl fmt::Display for KeyOperation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}'s request {} ", self.client, self.request)?;
-        match &self.op {
-            Op::Get { .. } => f.write_str("(get)"),
-            Op::Set { value, .. } => write!(f, "(set {})", Quoted(value)),
-            Op::Delete { .. } => f.write_str("(delete)"),
-            Op::Cas { expected, value, .. } => write!(f, "(from {} to {})", shown(expected), Quoted(value)),
-            Op::Append { value, .. } => write!(f, "(append {})", Quoted(value)),
+/// Says what a client did, for a sentence that begins with its name.
+fn asked(op: &Op) -> String {
+    let key = Quoted(op.key());
+    match op {
+        Op::Get { .. } => format!("read the key {key}"),
+        Op::Set { value, .. } => format!("asked to set the key {key} to {}", Quoted(value)),
+        Op::Delete { .. } => format!("asked to delete the key {key}"),
+        Op::Cas { expected, value, .. } => {
+            format!("asked to change the key {key} from {} to {}", shown(expected), Quoted(value))
         }
+        Op::Append { value, .. } => format!("asked to append {} to the key {key}", Quoted(value)),
     }
 }
 

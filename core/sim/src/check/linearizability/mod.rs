@@ -19,7 +19,6 @@ use super::property::Property;
 use super::report::EventViolations;
 use crate::cluster::event::{ClientError, Event, EventKind};
 use crate::kv::{ClientId, Op, Outcome};
-use crate::text::Quoted;
 
 /// The histories of all keys.
 #[derive(Clone, Debug, Default)]
@@ -56,7 +55,7 @@ impl Histories {
             EventKind::Invoke { client, request, op } => {
                 let operation = KeyOperation { client: client.clone(), request: *request, op: op.clone() };
                 let judgement = self.key(op.key()).begins(operation);
-                self.report_judgement(op.key(), judgement, None, report);
+                self.report_judgement(judgement, None, report);
             }
             EventKind::Return { client, request, op, result, served_by } => {
                 let judgement = match result {
@@ -73,7 +72,7 @@ impl Histories {
                         Judgement::Explained
                     }
                 };
-                self.report_judgement(op.key(), judgement, *served_by, report);
+                self.report_judgement(judgement, *served_by, report);
             }
             _ => {}
         }
@@ -100,7 +99,7 @@ impl Histories {
             let earlier: Vec<_> = self.unanswered.extract_if(.., |write| write.client == *client).collect();
             for UnansweredWrite { request, key, .. } in earlier {
                 let judgement = self.key(&key).over(client, request);
-                self.report_judgement(&key, judgement, None, report);
+                self.report_judgement(judgement, None, report);
             }
         }
         self.key(op.key()).answered(client, request, outcome)
@@ -110,7 +109,6 @@ impl Histories {
     /// index.
     fn report_judgement(
         &mut self,
-        key: &str,
         judgement: Judgement,
         served_by: Option<(NodeId, Index)>,
         report: &mut EventViolations<'_>,
@@ -120,8 +118,7 @@ impl Histories {
             Judgement::Undecided => self.undecided += 1,
             Judgement::Impossible { why, expected } => {
                 let (nodes, indexes) = served_by.unzip();
-                let detail = format!("Of {}: {why}", Quoted(key));
-                report.broken(Property::Linearizability, detail, indexes, nodes);
+                report.broken(Property::Linearizability, why, indexes, nodes);
                 report.note_expected(expected);
             }
         }

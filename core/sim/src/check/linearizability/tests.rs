@@ -84,11 +84,7 @@ fn a_read_sees_the_last_write_if_no_operations_overlap() {
 #[test]
 fn a_stale_read() {
     let why = broken("a>set:old a<ok a>set:new a<ok b>get b<old");
-    assert_eq!(
-        why,
-        "Of \"k\": b's request 5 (get) came to \"old\" and should have seen \"new\". The order that explains all before \
-         it ends with a's request 1 (set \"old\"), a's request 3 (set \"new\")."
-    );
+    assert_eq!(why, "b read the key \"k\" and got \"old\", but should have got \"new\".");
     // During the write, a read may see either value, but not the old one after the new one.
     linearizable("a>set:old a<ok a>set:new b>get b<old c>get c<new a<ok");
     linearizable("a>set:old a<ok b>get a>set:new c>get c<new b<old a<ok");
@@ -164,7 +160,10 @@ fn a_rejected_operation_has_no_effect() {
     linearizable("a>set:1 a<ok b>set:2 b<! c>get c<1");
     broken("a>set:1 a<ok b>set:2 b<! c>get c<2");
     let why = broken("a>set:1 a<ok b>set:2 c>get c<2 b<!");
-    assert!(why.contains("(set \"2\") was rejected"), "{why}");
+    assert_eq!(
+        why,
+        "b asked to set the key \"k\" to \"2\". The request was rejected, but the key held \"2\"."
+    );
 }
 
 /// After a violation, the check continues when a read shows the value of the key.

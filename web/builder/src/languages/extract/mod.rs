@@ -20,11 +20,12 @@ use crate::files::{files_in, read};
 type Finder = fn(&str) -> Result<Vec<POEntry>>;
 
 /// Where the words are: a file or a folder, and the files' ending.
-const SOURCES: [(&str, &str, Finder); 11] = [
+const SOURCES: [(&str, &str, Finder); 12] = [
     ("core/course/src/glossary.rs", "rs", rust::terms),
     ("lessons", "json", lessons::prose),
     ("scenarios", "json", scenario_words),
     ("core/course/src/faq", "json", faq_words),
+    ("core/course/src/counterexample", "json", card_words),
     ("index.html", "html", page::elements),
     ("web/assets/start.js", "js", page::marks),
     ("web/assets/one-file.js", "js", page::marks),
@@ -98,6 +99,16 @@ fn faq_words(source: &str) -> Result<Vec<POEntry>> {
             }
             add_string(&mut messages, Some("key moment"), &entry["run"]["caption"], None);
         }
+    }
+    Ok(messages)
+}
+
+/// Returns the steps of the cards of *Break it*.
+fn card_words(source: &str) -> Result<Vec<POEntry>> {
+    let cards: BTreeMap<String, Value> = serde_json::from_str(source)?;
+    let mut messages = Vec::new();
+    for step in cards.values().flat_map(items) {
+        add_string(&mut messages, None, &step["say"], None);
     }
     Ok(messages)
 }

@@ -7,7 +7,6 @@ use mini_raft_sim::servers::log_of;
 use crate::analysis::difference::difference;
 use crate::i18n::Phrase;
 use crate::session::PageSession;
-use crate::stored_english;
 use crate::{phrase, t, text, trn};
 
 /// Maximum number of violations with details. The others are only counted.
@@ -96,8 +95,8 @@ impl ChecksView {
 /// Returns the results of the checks. While all hold, it also says why the servers' differences do no harm.
 pub fn checks_view(session: &PageSession) -> ChecksView {
     let mut view = checks_view_of(session.run().present().checks());
-    view.is_explained =
-        session.counterexample().is_some() || session.shows_lesson() || session.faq_entry().is_some();
+    let has_card = session.counterexample().is_some_and(|case| !case.is_changed(session.run()));
+    view.is_explained = has_card || session.shows_lesson() || session.faq_entry().is_some();
     view.has_lost_commit = has_lost_commit(session.world());
     if view.holds() == Some(true) && !view.is_explained {
         view.why_harmless = difference(session.world()).map(text::entry::difference).unwrap_or_default();
@@ -141,7 +140,7 @@ fn checks_view_of(checks: &Checks) -> ChecksView {
                 event: *event,
                 at_us: None,
                 property: text::property(violation.property),
-                detail: stored_english::finding(&violation.detail),
+                detail: text::finding(&violation.detail),
             })
             .collect(),
     }

@@ -1,5 +1,4 @@
 //! The card beside the ring that explains what goes wrong without a rule, and shows the search for another run.
 
-mod consequence;
 pub mod strings;
 pub mod view;

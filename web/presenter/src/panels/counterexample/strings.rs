@@ -1,128 +1,39 @@
-//! The texts of the card.
+//! The texts of the card, besides the steps that are written for a stored run.
 
-use mini_raft_core::kv::Outcome;
-use mini_raft_core::raft::{AppendOutcome, Body, Fact, Index, Rule};
+use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::scenario::{Check, LeaderIs};
-use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
 
-use crate::i18n::{Phrase, translate};
+use crate::i18n::translate;
 use crate::text;
-use crate::{phrase, t, tr, trn};
+use crate::{t, tr};
 
-/// Returns the title of the last sentence.
-pub(super) fn harm(breaks_a_law: bool, is_visible: bool) -> &'static str {
-    match (breaks_a_law, is_visible) {
-        (false, _) => t!("The cluster makes no progress"),
-        (true, false) => t!("The promise cannot be kept"),
-        (true, true) => t!("The harm becomes visible"),
-    }
-}
-
-/// Says which progress is missing.
+/// Says which expected progress is missing at this moment.
 pub(super) fn stuck(missing: Option<&Check>) -> String {
     match missing {
-        Some(Check::Leader(LeaderIs::Node(node))) => {
-            tr!("Seconds have passed, but {node} has not taken over the leadership.")
-        }
-        Some(Check::Leader(_)) => tr!("Seconds have passed, but nobody leads."),
+        Some(Check::Leader(LeaderIs::Node(node))) => tr!("{node} should lead by now, but does not."),
+        Some(Check::Leader(LeaderIs::Someone)) => tr!("A server should lead by now, but none does."),
         Some(Check::Applied { node, .. }) => {
-            tr!("Seconds have passed, but {node} has not applied the last write.", node = text::target(*node))
+            tr!("{node} should have applied a write by now, but has not.", node = text::target(*node))
         }
-        _ => tr!("Seconds have passed, but a new write is not committed."),
+        _ => tr!("The cluster has not made the progress that this run expects by now."),
     }
 }
 
-/// Stands for the event in a run in which nothing happens at this point.
-pub(super) const NOTHING: Phrase = phrase!("Nothing happens, or it happens later.");
-
-/// Describes an event with the values that its usual sentence leaves out: two runs may differ only in them.
-pub(super) fn in_detail(event: &Event) -> String {
-    let detail = match &event.kind {
-        EventKind::Send { payload, .. } => match &**payload {
-            NetworkPayload::Peer(message) => detail_of(&message.body),
-            _ => String::new(),
-        },
-        EventKind::Fact(Fact::ReadByLease { lease_until, .. }) => {
-            tr!("The lease ends at {moment}.", moment = text::moment(*lease_until))
-        }
-        EventKind::Apply { outcome: Some(Outcome::Expired(now)), .. } => {
-            tr!("It thinks that the time is {now}.")
-        }
-        EventKind::Apply { digest, .. } => {
-            tr!(
-                "Its keys and values now have the checksum {checksum}.",
-                checksum = format!("{:04x}", digest & 0xffff)
-            )
-        }
-        _ => String::new(),
-    };
-    text::sentences([text::event(event), detail])
-}
-
-fn detail_of(body: &Body) -> String {
-    match body {
-        Body::AppendEntries(append) if append.prev_log.index == Index::ZERO => {
-            tr!("The message begins at the start of the log.")
-        }
-        Body::AppendEntries(append) => {
-            tr!("The message builds on entry {index}.", index = append.prev_log.index)
-        }
-        Body::AppendEntriesReply(reply) => match reply.outcome {
-            AppendOutcome::Success { match_index } if match_index > Index::ZERO => {
-                tr!("The message confirms the log up to entry {match_index}.")
-            }
-            _ => String::new(),
-        },
-        Body::InstallSnapshot(install) => {
-            trn!(
-                "The message has 1 byte.",
-                "The message has {count} bytes.",
-                install.data.len(),
-                count = install.data.len()
-            )
-        }
-        _ => String::new(),
-    }
-}
-
-/// Describes what happens only later.
-pub(super) fn later(event: &Event) -> String {
-    text::sentences([
-        text::event(event),
-        tr!("But that happens only later, at {moment}.", moment = text::moment(event.at)),
-    ])
-}
-
-/// Describes a promise: a vote, an acknowledgement, a commit, or an answer to a client.
-pub(super) fn promise(made: &Event) -> String {
-    match &made.kind {
-        EventKind::Send { payload, .. } => match &**payload {
-            NetworkPayload::Peer(message) => match &message.body {
-                Body::RequestVoteReply(reply) => {
-                    tr!(
-                        "{voter} promises {candidate} its vote in term {term}.",
-                        voter = message.from,
-                        candidate = message.to,
-                        term = reply.campaign_term
-                    )
-                }
-                Body::AppendEntriesReply(reply) => match reply.outcome {
-                    AppendOutcome::Success { match_index } if match_index > Index::ZERO => tr!(
-                        "{follower} promises {leader} that it has the log on disk up to entry {match_index}.",
-                        follower = message.from,
-                        leader = message.to
-                    ),
-                    _ => text::event(made),
-                },
-                _ => text::event(made),
-            },
-            _ => text::event(made),
-        },
-        EventKind::Fact(Fact::Committed { from, to, .. }) => {
-            let entries = text::entries(from.next(), *to);
-            tr!("{leader} promises that {entries} will never be lost.", leader = text::or_none(made.node))
-        }
-        _ => text::event(made),
+/// Says why nobody can be harmed without this rule alone. `None` if somebody can.
+pub(super) fn why_harmless(rule: Rule) -> Option<&'static str> {
+    // Without such a rule, the cluster stops for good (`Liveness`) or for a while (`Pace`).
+    if matches!(rule.breaks(), Breaks::Liveness | Breaks::Pace) {
+        Some(t!(
+            "Nobody gets a wrong answer, because this rule only keeps the cluster moving. Other rules keep it safe."
+        ))
+    } else if rule == Rule::SnapshotDropsConflict {
+        // The log ends as it did before the snapshot, so elections go as if the snapshot had been lost.
+        Some(t!(
+            "Nobody gets a wrong answer. No later leader has these entries, so they are never applied. But the \
+             server cannot win an election until the next entry replaces them."
+        ))
+    } else {
+        None
     }
 }
 

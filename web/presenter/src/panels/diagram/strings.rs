@@ -7,7 +7,7 @@ use mini_raft_core::time::Micros;
 use crate::history::client_calls::Call;
 use crate::history::diagram_data::{DiagramMark, MarkKind, SentMessage};
 use crate::msg::YOU;
-use crate::stored_english::finding;
+use crate::text::finding;
 use crate::text::labels::op_words;
 use crate::text::{moment, op, outcome, plural, span};
 

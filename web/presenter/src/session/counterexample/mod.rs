@@ -5,7 +5,7 @@ mod search;
 
 use std::rc::Rc;
 
-use mini_raft_core::counterexample::{Aim, Explanation, explain, kept, stored};
+use mini_raft_core::counterexample::{Aim, CardStep, Explanation, card, explain, kept, stored};
 use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::scenario::link::{from_link, to_link};
 use mini_raft_core::scenario::{Scenario, limits};
@@ -39,8 +39,11 @@ pub struct Case {
     pub rules: Vec<Rule>,
     /// What it shows.
     pub aim: Aim,
-    /// Why it goes wrong.
+    /// How it goes wrong.
     pub why: Explanation,
+    /// The steps that are written for it, if it is a stored run.
+    pub card: Option<&'static [CardStep]>,
+    scenario: Scenario,
     /// The value of `break` in the link to it: the name of the rule if it is the stored one, else the whole scenario.
     pub link: String,
     /// Whether a run is stored in which somebody is harmed. If not, only a search can find one.
@@ -69,10 +72,20 @@ pub(super) enum Outcome {
 impl Case {
     /// Whether its run has gone wrong by now.
     pub fn is_broken(&self, run: &ActiveRun) -> bool {
-        match &self.why.broken {
-            Some(broken) => run.event_count() > broken.seq,
-            None => run.now() >= self.why.at,
+        match self.why.violation() {
+            Some(violation) => run.present().checks().broken().contains(&violation.property),
+            None => run.now() >= self.why.at && !self.is_changed(run),
         }
+    }
+
+    /// Whether the visitor has changed its run, so that nothing of the card need be true any more.
+    pub fn is_changed(&self, run: &ActiveRun) -> bool {
+        !run.follows(&self.scenario)
+    }
+
+    /// Whether its run is where it opens, one step before it goes wrong.
+    pub(crate) fn is_about_to_break(&self, run: &ActiveRun) -> bool {
+        (run.now(), run.present().items()) == self.opens_at
     }
 
     /// Returns the case that has this [`Case::link`].
@@ -88,17 +101,19 @@ impl Case {
     fn of(scenario: &Scenario, aim: Aim) -> Option<Case> {
         let why = explain(scenario, aim)?;
         let rules = rules_of(scenario);
-        let is_stored = matches!(rules[..], [rule] if stored(rule, aim).as_ref() == Some(scenario));
+        let stored_rule = rules.first().copied().filter(|rule| stored(*rule, aim).as_ref() == Some(scenario));
+        let card = stored_rule.and_then(|rule| card(rule, aim));
         let is_harm_stored = matches!(rules[..], [rule] if stored(rule, Aim::Harm).is_some());
-        let link = match rules[..] {
-            [rule] if is_stored && aim == Aim::Law => rule.name().to_owned(),
+        let link = match stored_rule {
+            Some(rule) if aim == Aim::Law => rule.name().to_owned(),
             _ => to_link(scenario).unwrap_or_default(),
         };
         let mut events = Vec::new();
         let mut with_all_rules = Timeline::new(kept(&scenario.setup), scenario.moments(), &mut events);
         with_all_rules.seek(why.at + COMPARED_FOR, &mut events);
         let opens_at = moment_before(scenario, &why);
-        Some(Case { rules, aim, why, link, is_harm_stored, with_all_rules, opens_at })
+        let scenario = scenario.clone();
+        Some(Case { rules, aim, why, card, scenario, link, is_harm_stored, with_all_rules, opens_at })
     }
 }
 
@@ -141,12 +156,15 @@ impl Counterexamples {
                 self.stop_search(outbox);
                 Outcome::Nothing
             }
+            (CounterexampleMsg::GoBefore, Some(case)) if case.is_changed(&player.run) => {
+                show(case.scenario.clone(), case.aim, player).unwrap_or(Outcome::Nothing)
+            }
             (CounterexampleMsg::GoBefore, Some(case)) => {
                 go_before(&case.why, player);
                 Outcome::Rewound
             }
             (CounterexampleMsg::Compare, Some(case)) => {
-                player.seek(case.why.parted_at());
+                player.seek(case.why.parted_at);
                 Outcome::Comparing
             }
             (CounterexampleMsg::GoBefore | CounterexampleMsg::Compare, None) => Outcome::Nothing,

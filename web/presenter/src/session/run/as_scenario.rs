@@ -34,9 +34,14 @@ impl ActiveRun {
         Scenario { name: branch_name.unwrap_or_else(|| scenario.name.clone()), about, ..scenario }
     }
 
-    /// Whether the present branch has the settings and all steps of the scenario, and no others.
+    /// Whether the present branch is that of the run's own scenario.
     pub(in crate::session) fn is_original(&self) -> bool {
-        self.world().setup() == &self.scenario.setup && is_untouched(&self.scenario, self.timeline())
+        self.follows(&self.scenario)
+    }
+
+    /// Whether the present branch has the settings and all steps of this scenario, and no others.
+    pub(in crate::session) fn follows(&self, scenario: &Scenario) -> bool {
+        self.world().setup() == &scenario.setup && is_untouched(scenario, self.timeline())
     }
 
     /// Whether the present branch matches the scenario exactly up to this moment.

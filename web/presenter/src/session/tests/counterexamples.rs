@@ -4,6 +4,7 @@ use mini_raft_core::raft::Rule;
 
 use super::*;
 use crate::msg::{ClusterMsg, CounterexampleMsg, LibraryMsg, Msg, PlaybackMsg, ShareMsg};
+use crate::panels::counterexample::view::{CounterexampleView, counterexample_view};
 use crate::session::counterexample::search;
 
 fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
@@ -13,6 +14,65 @@ fn open(session: &mut PageSession, rules: &[&str], harm: bool) {
 
 fn is_broken(session: &PageSession) -> bool {
     session.counterexample().expect("a counterexample").is_broken(session.run())
+}
+
+fn card(session: &PageSession) -> CounterexampleView {
+    counterexample_view(session).expect("a card")
+}
+
+/// Presses the card's button, which must have this label.
+#[track_caller]
+fn press(session: &mut PageSession, label: &str) {
+    let (shown, msg) = card(session).next.expect("a button");
+    assert_eq!(shown, label);
+    session.update(msg);
+}
+
+#[test]
+fn each_step_of_a_written_card_leads_to_its_moment_and_from_there_to_the_violation() {
+    let mut session = session();
+    for rule in Rule::ALL {
+        open(&mut session, &[rule.name()], false);
+        let written = session.counterexample().and_then(|case| case.card).expect("it is written");
+        let steps = card(&session).steps;
+        assert_eq!(steps.len(), written.len());
+        for (step, written) in steps.into_iter().zip(written).rev() {
+            session.update(step.show_msg);
+            assert_eq!((session.now(), &step.say), (written.at(), &written.say), "{rule}");
+        }
+        if !is_broken(&session) {
+            press(&mut session, "See it break");
+        }
+        assert!(is_broken(&session), "{rule}");
+    }
+}
+
+#[test]
+fn a_card_says_nothing_of_a_changed_run_and_leads_back_to_its_own() {
+    let mut session = at_link("#break=log-up-to-date");
+    let original = card(&session);
+    for node in 0..3 {
+        session.update(ClusterMsg::Crash(node));
+    }
+    session.update(PlaybackMsg::StepForward);
+    assert!(!is_broken(&session));
+    assert!(card(&session).is_changed && card(&session).steps.is_empty());
+    press(&mut session, "Back to the original run");
+    assert_eq!(card(&session), original);
+    press(&mut session, "See it break");
+    press(&mut session, "Show a run with harm");
+    assert!(session.counterexample().is_some_and(|case| case.card.is_some() && case.why.is_visible()));
+}
+
+#[test]
+fn a_finding_calls_the_users_clients_you_and_leaves_quoted_text_alone() {
+    use crate::text::finding;
+    assert_eq!(finding("you2 read the key \"a you3 b\"."), "You read the key \"a you3 b\".");
+    assert_eq!(
+        finding("Entry 3 repeats request 1 from you2, and"),
+        "Entry 3 repeats request 1 from you, and"
+    );
+    assert_eq!(finding("young read the key"), "young read the key");
 }
 
 /// Every stored counterexample opens at the moment before its property breaks, and the next event breaks it. With the rule,
@@ -76,6 +136,10 @@ fn a_search_finds_another_run() {
     let case = session.counterexample().expect("it was found");
     assert_eq!(case.rules, [Rule::OneVotePerTerm, Rule::CommitMajority]);
     assert!(case.why.broken.is_some() && !is_broken(&session));
+    let steps = card(&session).steps;
+    assert_eq!(steps.len(), 2, "a run that was found has only its two facts");
+    assert_eq!(steps[0].show_msg, Msg::Counterexample(CounterexampleMsg::Compare));
+    assert!(steps[1].is_english && steps[1].verdict.starts_with("This breaks the guarantee"), "{steps:?}");
     let first = search.next;
     session.update(CounterexampleMsg::Search);
     assert!(
@@ -142,5 +206,5 @@ fn a_violation_in_a_joint_configuration_counts_the_voters_that_lack_their_majori
     let mut session = at_link("#break=joint-needs-both-majorities");
     session.update(PlaybackMsg::SkipAhead);
     let found = format!("{:?}", session.run().present().checks().violations());
-    assert!(found.contains("on 1 of 3 disks; 2 are a majority"), "{found}");
+    assert!(found.contains("only 1 of 3 old voters has it on disk. A majority is 2."), "{found}");
 }

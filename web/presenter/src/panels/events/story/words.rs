@@ -8,7 +8,6 @@ use mini_raft_core::sim::{Command, Event, EventKind, Target};
 use crate::analysis::story::{Happening, Line};
 use crate::history::lost_entries::Loss;
 use crate::session::RunKind;
-use crate::stored_english::finding;
 use crate::text::{self, capital, entries, names, plural};
 
 /// The two sentences of a line. The note may be empty.
@@ -232,7 +231,7 @@ fn single(node: &str, event: &Event, kind: RunKind) -> Words {
             plain(format!("The rule {} is broken.", violation.property))
         }
         EventKind::Violation(violation) => {
-            noted(format!("{}.", text::brief_event(event)), finding(&violation.detail))
+            noted(format!("{}.", text::brief_event(event)), text::finding(&violation.detail))
         }
         EventKind::Fact(Fact::TransferStarted { to }) => {
             plain(format!("{node} begins to hand over to {to}."))
