@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use super::fake_browser::Tab;
 use super::*;
 use crate::cluster_view::run_source::RunSource;
+use crate::links::fragment::split_language;
 use crate::msg::{BranchMsg, CourseMsg, Msg, PageView, Unit};
 
 macro_rules! released {
@@ -252,7 +253,9 @@ fn assert_same_servers(links: &str, states: &str) {
     let links: Vec<&str> = links.lines().collect();
     assert_eq!(links.len(), states.len());
     for (link, expected) in links.into_iter().zip(states) {
-        let opened = after(Msg::OpenLink(link.to_owned()));
+        // The page keeps the language to itself.
+        let (fragment, _) = split_language(link);
+        let opened = after(Msg::OpenLink(fragment));
         assert_eq!(expected["time_us"], opened.now().0, "{link}");
         let mut shown = Vec::new();
         for (number, node) in opened.stage().nodes.iter().enumerate() {
