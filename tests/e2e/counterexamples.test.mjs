@@ -65,7 +65,7 @@ pageTest("A laptop shows the whole card beside the logs, and the menu names the 
   await eventually(page, "three steps", () => document.querySelectorAll(".case-cards li").length === 3);
   const [last, logs, bar] = await Promise.all([".case-cards > li:last-child", ".logs", ".foot"].map((part) => page.locator(part).boundingBox()));
   assert.ok(logs.y >= 0 && last.x >= logs.x + logs.width && last.y + last.height <= bar.y, JSON.stringify({ last, logs, bar }));
-  assert.match(await page.locator("select.scenario option:checked").textContent(), /^May a server whose log lacks entries/);
+  assert.match(await page.locator("select.scenario option:checked").textContent(), /^May a server that lacks a committed entry/);
 });
 
 pageTest("The worker finds a run that lacks two rules", { fragment: "#break=one-vote-per-term,commit-majority" }, async ({ page }) => {
