@@ -29,9 +29,10 @@ impl Fact {
                 ("thesis 4.2.1", "A server without a vote gets the log, but takes no part in elections.")
             }
             Fact::RoleChanged { why, .. } => return why.clause(),
-            Fact::VoteGranted { pre_vote: true, .. } => {
-                ("thesis 9.6", "A pre-vote is granted if the vote would be; it binds the voter to nothing.")
-            }
+            Fact::VoteGranted { pre_vote: true, .. } => (
+                "thesis 9.6",
+                "A pre-vote is granted if the log is up-to-date and the voter hears no leader; it binds the voter to nothing.",
+            ),
             Fact::VoteGranted { .. } => (
                 "§5.2, §5.4.1",
                 "One vote in a term, first come first served, to a log at least as up-to-date.",

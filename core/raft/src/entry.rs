@@ -57,7 +57,7 @@ pub enum Payload {
 pub struct Snapshot {
     /// `last_included_index` and `last_included_term`: the last entry that the snapshot replaces.
     pub last_included: EntryId,
-    /// The configuration in use at that entry (Figure 12).
+    /// The configuration in use at that entry (§7).
     pub configuration: Arc<Configuration>,
     /// The state, as encoded by the state machine.
     pub data: Bytes,

@@ -200,7 +200,7 @@ fn member_bad_changes_are_refused() {
     }
 }
 
-/// Figure 12: the configuration survives compaction and a restart, even if it came with a snapshot.
+/// §7: the configuration survives compaction and a restart, even if it came with a snapshot.
 #[test]
 fn snapshot_carries_configuration() {
     let lagging = |rule: Option<Rule>| {

@@ -27,18 +27,18 @@ pub fn all() -> impl Iterator<Item = RuleText> {
 pub fn question(rule: Rule) -> &'static str {
     match rule {
         Rule::VoteIsDurable => t!("May a server promise its vote before the vote is on disk?"),
-        Rule::VoteKeptForTerm => t!("May a candidate forget its vote when it becomes a follower?"),
+        Rule::VoteKeptForTerm => t!("May a server forget its vote before the term is over?"),
         Rule::OneVotePerTerm => t!("May a server vote for two candidates in a term?"),
         Rule::OwnVoteIsAVote => t!("May a candidate also vote for its rival?"),
         Rule::VotesOfCurrentTerm => t!("Do votes of an earlier election count?"),
         Rule::PreVoteIsNoVote => t!("Is “I would vote for you” a vote?"),
-        Rule::StalePreVoteAnswered => t!("May the others ignore a server that is behind?"),
+        Rule::StalePreVoteAnswered => t!("May the others ignore a server that asks in an old term?"),
         Rule::PreVoteSetsNoTimer => {
             t!("Should a server wait longer because another one asked for its pre-vote?")
         }
         Rule::VotesWithheld => t!("Should a server that hears its leader listen to candidates?"),
         Rule::LogUpToDateTerm => t!("Is the longer log always the better one?"),
-        Rule::LogUpToDate => t!("May a server whose log lacks entries become the leader?"),
+        Rule::LogUpToDate => t!("May a server that lacks a committed entry become the leader?"),
         Rule::ElectionMajority => t!("May a candidate win without a majority?"),
         Rule::StaleTermRejected => t!("May a leader of an old term still give orders?"),
         Rule::TermNeverDecreases => t!("May a server go back to an earlier term?"),
@@ -58,7 +58,7 @@ pub fn question(rule: Rule) -> &'static str {
         Rule::TermBeforeEntries => t!("May entries be on disk before their term?"),
         Rule::LeaderCountsAfterSync => t!("May a leader count itself before its own disk has the entry?"),
         Rule::LostAppendNoticed => t!("Does a leader find out by itself that a message was lost?"),
-        Rule::ReadNeedsQuorum => t!("May a leader answer a read without asking anybody?"),
+        Rule::ReadNeedsQuorum => t!("May a leader without a lease answer a read without asking anybody?"),
         Rule::ReadNeedsOwnTermCommit => t!("May a new leader answer reads at once?"),
         Rule::ReadNeedsLaterRound => t!("Does an answer to an earlier heartbeat confirm a read?"),
         Rule::SnapshotKeepsMatching => t!("May a snapshot always replace the whole log?"),
@@ -67,15 +67,17 @@ pub fn question(rule: Rule) -> &'static str {
         }
         Rule::SnapshotNeverGoesBack => t!("May a late snapshot replace a newer state?"),
         Rule::SnapshotForLackingStart => {
-            t!("May a leader send a new server its snapshot only with the next entry?")
+            t!("May a leader wait for the next write before it sends its snapshot?")
         }
         Rule::TransferSkipsPreVote => t!("May voters refuse the server to which the leader hands over?"),
         Rule::JointNeedsBoth => t!("Is one majority enough while the members change?"),
         Rule::OneChangeAtATime => t!("May a change of members begin before the last one is committed?"),
-        Rule::ChangeAfterOwnTermCommit => t!("May a new leader change the members at once?"),
+        Rule::ChangeAfterOwnTermCommit => {
+            t!("May a new leader assume that an inherited configuration is committed?")
+        }
         Rule::ChangeNeedsMajority => t!("Should a leader begin a change that no majority can complete?"),
         Rule::ConfigurationRollsBack => t!("Does a configuration count after its entry was removed?"),
-        Rule::RemovedLeaderNotCounted => t!("Does a leader that leaves still count itself?"),
+        Rule::RemovedLeaderNotCounted => t!("Does a leader that leaves count itself among the new members?"),
         Rule::AnswersOfThisMembership => t!("If a server left and came back, do its old answers count?"),
         Rule::LearnersNotCounted => t!("Do servers without a vote count?"),
         Rule::LearnersVoteWhenAsked => {
@@ -85,7 +87,7 @@ pub fn question(rule: Rule) -> &'static str {
         Rule::SnapshotCarriesSessions => t!("May a snapshot forget which requests were done?"),
         Rule::ForgetfulNotCounted => t!("May a server that lost its disk go on as before?"),
         Rule::WriteFailureStops => t!("May a server go on after a write to its disk failed?"),
-        Rule::WriteMatchedById => t!("Does the index tell a leader which of its writes is complete?"),
+        Rule::WriteMatchedById => t!("Does the index tell a server which write to its disk is complete?"),
         Rule::LeaseWithinDrift => t!("May a lease ignore that clocks differ?"),
         Rule::LeaseEndsWithTransfer => t!("May a leader that hands over still answer reads alone?"),
         Rule::SessionsExpireByLog => t!("May each server forget clients by its own clock?"),

@@ -158,6 +158,8 @@ fn the_best_question_comes_first() {
         ("nextIndex", "log-replication"),
         ("how do followers know an entry is committed", "commit-and-apply"),
         ("prevote", "returning-server"),
+        ("etcd lost leader", "lost-leader"),
+        ("GC pause", "lost-leader"),
     ] {
         assert_eq!(rank(&search, query, id), Some(0), "{query}");
     }
