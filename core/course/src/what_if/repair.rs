@@ -1,19 +1,13 @@
-//! Supposes that servers are back: they run, and none of their links is cut.
+//! Supposes that faults are repaired: servers run again, and links that are cut heal.
 
 use mini_raft_protocol::NodeId;
-use mini_raft_sim::cluster::command::LinkTargets;
 use mini_raft_sim::cluster::{Command, Machine, Status, World};
-use mini_raft_sim::servers::reaches_majority;
 
 use super::ballot::{Ballot, ballot};
 
 /// Returns the commands that bring all servers back. There are none if nothing has failed.
 pub fn repair_all(world: &World) -> Vec<Command> {
-    let mut commands: Vec<Command> = world.machines().iter().filter_map(start).collect();
-    if world.network().links().any(|(.., link)| link.cut) {
-        commands.push(Command::Heal { link: None });
-    }
-    commands
+    world.machines().iter().filter_map(start).chain(heal(world)).collect()
 }
 
 /// What must be back before a server could win.
@@ -21,41 +15,49 @@ pub fn repair_all(world: &World) -> Vec<Command> {
 pub enum Back {
     /// Only links that are cut. The server and enough of its voters run.
     Links,
-    /// Only the server itself, which is crashed or paused, with its own links.
+    /// Only the server itself, which is crashed or paused.
     Itself,
+    /// The server itself, and links that are cut.
+    ItselfAndLinks,
     /// Some of its voters, and perhaps the server too.
-    All,
+    Servers,
+    /// Those servers, and links that are cut.
+    ServersAndLinks,
 }
 
-/// Returns the election that a server would win after a repair. `None` if it could win now, or if no repair helps.
+/// Returns the election that a server would win after the smallest of these repairs. `None` if it could win now, or if
+/// no repair helps.
 pub fn win_once_back(world: &World, machine: &Machine) -> Option<(Back, Ballot)> {
     if ballot(world, machine).could_win {
         return None;
     }
-    let id = machine.id();
-    let mut own_repairs: Vec<Command> = start(machine).into_iter().collect();
-    if machine.status() != Status::Running || !reaches_majority(world, id) {
-        for other in cut_off_from(world, id) {
-            let link = LinkTargets { from: id.into(), to: other.into(), both: true };
-            own_repairs.push(Command::Heal { link: Some(link) });
+    let links = heal(world);
+    let itself = start(machine);
+    let servers: Vec<Command> = world.machines().iter().filter_map(start).collect();
+    let repairs: [(Back, [&[Command]; 2]); 5] = [
+        (Back::Links, [links.as_slice(), &[]]),
+        (Back::Itself, [itself.as_slice(), &[]]),
+        (Back::ItselfAndLinks, [itself.as_slice(), links.as_slice()]),
+        (Back::Servers, [&servers, &[]]),
+        (Back::ServersAndLinks, [&servers, links.as_slice()]),
+    ];
+    let mut tried = vec![Vec::new()];
+    for (back, commands) in repairs {
+        let commands = commands.concat();
+        // Each try copies the world, and most of them are the same if little has failed.
+        if tried.contains(&commands) {
+            continue;
         }
+        if let Some(ballot) = win_after(world, machine.id(), &commands) {
+            return Some((back, ballot));
+        }
+        tried.push(commands);
     }
-    if let Some(ballot) = win_after(world, id, &own_repairs) {
-        let back = if machine.status() == Status::Running { Back::Links } else { Back::Itself };
-        return Some((back, ballot));
-    }
-    if let Some(ballot) = win_after(world, id, &[Command::Heal { link: None }]) {
-        return Some((Back::Links, ballot));
-    }
-    let ballot = win_after(world, id, &repair_all(world))?;
-    Some((Back::All, ballot))
+    None
 }
 
-/// Returns the election that a server would win after these repairs. `None` if there are none, or if it would lose.
+/// Returns the election that a server would win after these repairs. `None` if it would lose.
 fn win_after(world: &World, id: NodeId, repairs: &[Command]) -> Option<Ballot> {
-    if repairs.is_empty() {
-        return None;
-    }
     let mut repaired = world.clone();
     for command in repairs {
         repaired.command(command, &mut Vec::new()).ok()?;
@@ -73,8 +75,7 @@ fn start(machine: &Machine) -> Option<Command> {
     }
 }
 
-fn cut_off_from(world: &World, id: NodeId) -> impl Iterator<Item = NodeId> {
-    let is_cut = |from, to| world.network().link(from, to).is_some_and(|link| link.cut);
-    let all = world.machines().iter().map(Machine::id);
-    all.filter(move |other| is_cut(id, *other) || is_cut(*other, id))
+fn heal(world: &World) -> Option<Command> {
+    let has_cut = world.network().links().any(|(.., link)| link.cut);
+    has_cut.then_some(Command::Heal { link: None })
 }

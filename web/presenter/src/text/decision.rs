@@ -244,7 +244,7 @@ fn commit(case: &Case, copies: Option<&KnownCopies>) -> String {
 pub fn consequence(case: &Case, consequence: &Consequence) -> String {
     let has_crash = !consequence.crashed.is_empty();
     let crashed = names(&consequence.crashed);
-    let after_crash = |harm| if has_crash { tr!("{harm} after a crash of {crashed}") } else { harm };
+    let after_crash = |harm| if has_crash { tr!("after a crash of {crashed}, {harm}") } else { harm };
     let harm = match &consequence.harm {
         None => {
             return tr!(

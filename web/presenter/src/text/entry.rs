@@ -64,9 +64,8 @@ pub fn news(node: NodeId, news: &LogNews, name: &dyn Fn(EntryId) -> String) -> S
             let entry = name(entry);
             match back {
                 None => tr!("{node} could still replace {entry}."),
-                Some(Back::Links) => tr!("{node} could still replace {entry} once the links heal."),
-                Some(Back::Itself) => tr!("{node} could still replace {entry} once it is back."),
-                Some(Back::All) => tr!("{node} could still replace {entry} once all are back."),
+                // Translators: {once} is a clause such as "once it is back".
+                Some(back) => tr!("{node} could still replace {entry} {once}.", once = once(back)),
             }
         }
         LogNews::LostDisk => server::lost_disks(&[node]),
@@ -191,12 +190,14 @@ pub fn risk_briefly(fate: &Fate) -> String {
     }
 }
 
-/// Returns the tag of a server that could win only after a repair, for the English dialog of typed logs.
+/// Returns the clause that names the repair after which a server could win.
 pub fn once(back: Back) -> &'static str {
     match back {
-        Back::Links => "once the links heal",
-        Back::Itself => "once it is back",
-        Back::All => "once all are back",
+        Back::Links => t!("once the links heal"),
+        Back::Itself => t!("once it is back"),
+        Back::ItselfAndLinks => t!("once it is back and its links heal"),
+        Back::Servers => t!("once enough servers are back"),
+        Back::ServersAndLinks => t!("once enough servers are back and the links heal"),
     }
 }
 
@@ -204,8 +205,6 @@ pub fn once(back: Back) -> &'static str {
 fn threat(rival: NodeId, back: Option<Back>) -> String {
     match back {
         None => tr!("{rival} could still replace it."),
-        Some(Back::Links) => tr!("{rival} could still replace it once the links heal."),
-        Some(Back::Itself) => tr!("{rival} could still replace it once it is back."),
-        Some(Back::All) => tr!("{rival} could still replace it once all are back."),
+        Some(back) => tr!("{rival} could still replace it {once}.", once = once(back)),
     }
 }

@@ -3,8 +3,9 @@
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
-use mini_raft_course::what_if::repair::{Back, win_once_back};
+use mini_raft_course::what_if::repair::win_once_back;
 
+use super::entry::once;
 use super::{TWO_MAJORITIES, entries, names, sentences, server, vote};
 use crate::analysis::crash::CrashLoss;
 use crate::analysis::votes::would_miss;
@@ -69,9 +70,7 @@ pub fn ballot(ballot: &Ballot) -> String {
 /// Says that a node could win once it is back. Empty if it could win now, or not even then.
 pub fn once_back(world: &World, machine: &Machine) -> String {
     match win_once_back(world, machine) {
-        Some((Back::Links, _)) => tr!("It could win once the links heal."),
-        Some((Back::Itself, _)) => tr!("It could win once it is back."),
-        Some((Back::All, _)) => tr!("It could win once enough servers are back."),
+        Some((back, _)) => tr!("It could win {once}.", once = once(back)),
         None => String::new(),
     }
 }

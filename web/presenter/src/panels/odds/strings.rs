@@ -1,5 +1,6 @@
 //! The texts of the odds.
 
+use mini_raft_core::odds::Awaited;
 use mini_raft_core::time::Micros;
 
 use super::chart::Measurement;
@@ -39,12 +40,20 @@ pub(super) fn leaders(values: &[Measurement], all: usize, length: Micros) -> Str
     within(values, all, length, ["a leader is at work", "No leader is at work"])
 }
 
+/// Names an entry after the word "entry": `7`, or `7 of term 2` if another entry 7 would not count.
+pub(super) fn awaited(Awaited { index, term }: Awaited) -> String {
+    match term {
+        Some(term) => format!("{index} of term {term}"),
+        None => index.to_string(),
+    }
+}
+
 /// Describes the time until the entry is committed.
 pub(super) fn commits(values: &[Measurement], futures: &Futures, lost: usize) -> String {
     let all = futures.known.len();
-    let index = futures.entry.index;
-    let reached = format!("entry {index} is committed");
-    let missed = format!("Entry {index} is not committed");
+    let entry = awaited(futures.entry);
+    let reached = format!("entry {entry} is committed");
+    let missed = format!("Entry {entry} is not committed");
     let summary = within(values, all, futures.span, [&reached, &missed]);
     if lost == 0 {
         return summary;
@@ -54,16 +63,24 @@ pub(super) fn commits(values: &[Measurement], futures: &Futures, lost: usize) ->
 
 /// Says for what share of the time half of the futures, and nine of ten, have a leader. `values` are percentages in
 /// ascending order, so nine of ten are at least as high as the one after the first tenth.
-pub(super) fn availability(values: &[Measurement], length: Micros) -> String {
+pub(super) fn availability(values: &[Measurement], futures: &Futures) -> String {
+    let length = long(futures.span);
+    if futures.known.iter().all(|future| future.led_after.is_none()) {
+        return format!("In no future is a leader at work during the next {length}.");
+    }
     if values.iter().all(|value| value.amount == 100) {
         return "In every future a leader is at work all the time.".to_owned();
     }
     let [half, most] = [values.len() / 2, values.len() / 10].map(|position| values[position].amount);
-    format!(
-        "In half of the futures a leader is at work for at least {half} % of the next {}. In nine of ten, one is at work \
-         for at least {most} %.",
-        long(length)
-    )
+    if half == 0 {
+        return format!("In most futures a leader is at work for less than 1 % of the next {length}.");
+    }
+    let mut summary =
+        format!("In half of the futures a leader is at work for at least {half} % of the next {length}.");
+    if most > 0 {
+        summary += &format!(" In nine of ten, one is at work for at least {most} %.");
+    }
+    summary
 }
 
 /// Says how many futures violate a safety property.

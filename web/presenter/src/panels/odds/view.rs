@@ -57,7 +57,7 @@ fn commits(futures: &Futures) -> ChartView {
     let values = values(futures, |future| future.committed_after.map(|after| after.0));
     let lost = futures.known.iter().filter(|future| future.is_lost).count();
     let summary = strings::commits(&values, futures, lost);
-    let title = format!("Until entry {} is committed", futures.entry.index);
+    let title = format!("Until entry {} is committed", strings::awaited(futures.entry));
     chart("commit", title, summary, values, strings::after)
 }
 
@@ -65,8 +65,9 @@ fn commits(futures: &Futures) -> ChartView {
 fn availability(futures: &Futures) -> ChartView {
     let span_us = futures.span.0.max(1);
     let values = values(futures, |future| Some(future.led_for.0 * 100 / span_us));
-    let summary = strings::availability(&values, futures.span);
-    let values = if values.iter().all(|value| value.amount == 100) { Vec::new() } else { values };
+    let summary = strings::availability(&values, futures);
+    let all_have = |percent| values.iter().all(|value| value.amount == percent);
+    let values = if all_have(0) || all_have(100) { Vec::new() } else { values };
     let title = "How much of the time a leader is at work".to_owned();
     chart("availability", title, summary, values, |part| format!("{part} %"))
 }
@@ -96,7 +97,7 @@ fn values(futures: &Futures, of: impl Fn(&Future) -> Option<u64>) -> Vec<Measure
 #[cfg(test)]
 mod tests {
     use mini_raft_core::odds::Awaited;
-    use mini_raft_core::raft::Index;
+    use mini_raft_core::raft::{Index, Term};
     use mini_raft_core::time::Micros;
 
     use super::*;
@@ -156,6 +157,36 @@ mod tests {
         assert!(leaders.bars.iter().any(|bar| bar.height == 1.0));
         let picks: Vec<u64> = leaders.picks.iter().map(|pick| pick.seed).collect();
         assert_eq!(picks, [1, 50, 99]);
+    }
+
+    #[test]
+    fn futures_without_a_leader_are_not_said_to_have_one_for_at_least_0_percent() {
+        let availability = |with_leader: u64| {
+            let future = |seed| {
+                let led_after = (seed <= with_leader).then_some(Micros::from_millis(1_500));
+                Future { seed, led_after, led_for: led_after.unwrap_or_default(), ..Future::default() }
+            };
+            odds_of(&futures((1..=10).map(future).collect())).charts.remove(2)
+        };
+        assert_eq!(availability(0).summary, "In no future is a leader at work during the next 3 s.");
+        assert!(availability(0).bars.is_empty());
+        assert_eq!(
+            availability(4).summary,
+            "In most futures a leader is at work for less than 1 % of the next 3 s."
+        );
+        assert_eq!(
+            availability(5).summary,
+            "In half of the futures a leader is at work for at least 50 % of the next 3 s."
+        );
+    }
+
+    /// The next leader may well commit another entry at its index.
+    #[test]
+    fn an_entry_that_exists_is_named_with_its_term() {
+        let entry = Awaited { index: Index(7), term: Some(Term(2)) };
+        let view = odds_of(&Futures { entry, ..futures(vec![Future::default()]) });
+        assert_eq!(view.charts[1].title, "Until entry 7 of term 2 is committed");
+        assert_eq!(view.charts[1].summary, "Entry 7 of term 2 is not committed within 3 s in any future.");
     }
 
     #[test]

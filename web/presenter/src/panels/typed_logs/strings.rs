@@ -9,11 +9,11 @@ use mini_raft_course::typed_logs::{
     Outlook, STEPS_MAX, Threat, TypedLogs,
 };
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
-use mini_raft_course::what_if::repair::Back;
 
 use crate::analysis::tally::majority_of;
 use crate::i18n::Phrase;
 use crate::phrase;
+use crate::text::entry::once;
 use crate::text::{count, listed, sentences, vote};
 
 /// The label of the field.
@@ -337,13 +337,11 @@ impl<'a> Names<'a> {
         let servers = self.0.servers.len();
         let when = if could_win_now {
             match outlook.wins_once_back.iter().find(|(_, later)| later.node == rival) {
-                Some((Back::Links, _)) => " once the links heal",
-                Some((Back::Itself, _)) => " once it is back",
-                Some((Back::All, _)) => " once all are back",
-                None => "",
+                Some((back, _)) => format!(" {}", once(*back)),
+                None => String::new(),
             }
         } else {
-            " after another leader has cut back the newer logs"
+            " after another leader has cut back the newer logs".to_owned()
         };
         let rival = self.of(rival);
         let mut all = vec![

@@ -298,7 +298,8 @@ mod tests {
 
     #[test]
     fn a_rival_that_is_down_may_need_its_voters_back_too() {
-        for (dan, when) in [("dan: 1", "once it is back"), ("dan: 1 (down)", "once all are back")] {
+        for (dan, when) in [("dan: 1", "once it is back"), ("dan: 1 (down)", "once enough servers are back")]
+        {
             let view = view(&format!("ann: 1 2 4 (down)\nbob: 1 2\ncid: 1 2 (down)\n{dan}\neve: 1 3 (down)"));
             assert!(view.safety.contains(&format!("eve could win without it {when}")), "{}", view.safety);
         }

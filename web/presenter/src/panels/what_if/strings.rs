@@ -37,7 +37,9 @@ pub fn chance(chance: Chance) -> &'static str {
     match chance {
         Chance::Leads => t!("badge" => "leads"),
         Chance::Yes => t!("✓ could win"),
-        Chance::OnceBack(Back::All) => t!("could win once all are back"),
+        Chance::OnceBack(Back::Servers) => t!("could win once more are back"),
+        Chance::OnceBack(Back::ServersAndLinks) => t!("could win after several repairs"),
+        Chance::OnceBack(Back::ItselfAndLinks) => t!("could win once back, links healed"),
         Chance::OnceBack(Back::Itself) => t!("could win once it is back"),
         Chance::OnceBack(Back::Links) => t!("could win once links heal"),
         Chance::No => t!("✕ could not win"),

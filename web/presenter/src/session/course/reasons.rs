@@ -125,6 +125,12 @@ pub(super) fn why_not_decision(case: &Case, wrong: &AnswerPart) -> String {
         (AnswerPart::Decision(Decision::RefuseEntries), _) => {
             tr!("You may refuse only if the term is old, or the entry before does not match.")
         }
+        (AnswerPart::Decision(Decision::RefuseVote), _) => {
+            tr!("You have no reason to refuse, so you must grant the vote.")
+        }
+        (&AnswerPart::Decision(Decision::CommitIndex(index)), _) if index < case.server.commit_index => {
+            tr!("A commit index never goes down.")
+        }
         (&AnswerPart::Decision(Decision::CommitIndex(index)), Decision::CommitIndex(right))
             if index > *right =>
         {
@@ -231,6 +237,7 @@ fn of_ballot(ballot: &Ballot) -> String {
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_course::syllabus::{Syllabus, Unit};
     use serde_json::json;
 
     use super::*;
@@ -249,6 +256,36 @@ mod tests {
         let reasons = reasons(&lesson);
         let of_first_leader = reasons.iter().find(|(mark, _)| *mark == Mark::Node(NodeId(1)));
         assert_eq!(of_first_leader.expect("it is a choice").1, "No, not in this run.");
+    }
+
+    fn case(number: u64) -> Case {
+        Syllabus::default().lesson(Unit::Decision(number)).and_then(|lesson| lesson.case()).expect("a case")
+    }
+
+    /// "Vote only for …" and "Commit only …" forbid something, so doing less cannot break them.
+    #[test]
+    fn a_student_who_does_too_little_is_not_said_to_break_a_ban() {
+        for number in [13, 19] {
+            let why = why_not_decision(&case(number), &AnswerPart::Decision(Decision::RefuseVote));
+            assert_eq!(why, "You have no reason to refuse, so you must grant the vote.");
+        }
+        let has_committed = |case: &Case| {
+            matches!(case.decision, Decision::CommitIndex(_)) && case.server.commit_index > Index::ZERO
+        };
+        let leader = (1..=60).map(case).find(has_committed).expect("such cases are frequent");
+        let lower = Decision::CommitIndex(leader.server.commit_index.prev());
+        assert_eq!(
+            why_not_decision(&leader, &AnswerPart::Decision(lower)),
+            "A commit index never goes down."
+        );
+    }
+
+    #[test]
+    fn practice_names_the_cut_links_of_a_server_that_is_down() {
+        let lesson = Syllabus::default().lesson(Unit::Practice(15)).expect("a question");
+        let reasons = reasons(&lesson);
+        let (_, why) = reasons.iter().find(|(mark, _)| *mark == Mark::Node(NodeId(4))).expect("a choice");
+        assert!(why.ends_with("node-4 is down. It could win once it is back and its links heal."), "{why}");
     }
 
     #[test]

@@ -144,7 +144,7 @@ fn a_stored_link_keeps_its_moves_and_names() {
 fn the_caption_and_the_inspector_say_who_must_come_back_before_an_entry_can_be_lost() {
     let mut session = opened(ByHandMsg::Begin);
     make(&mut session, "lead 1, crash 3, crash 4, crash 5, copy 2 2");
-    let threat = "S5 could still replace it once all are back.";
+    let threat = "S5 could still replace it once enough servers are back.";
     assert!(caption(&session).ends_with(threat), "{}", caption(&session));
     let answers =
         crate::panels::inspector::answers(&session, Selection::Entry { node: 0, index: 2 }).concat();

@@ -305,6 +305,17 @@ fn a_wrong_mark_is_answered_with_a_branch() {
     }
 }
 
+#[test]
+fn a_consequence_names_the_crash_before_what_follows_from_it() {
+    let mut session = ask(Unit::Decision(2));
+    let accept = Decision::AcceptEntries { removed: Vec::new() };
+    learn(&mut session, CourseMsg::Answer(vec![AnswerPart::Decision(accept)]));
+    let open = session.course.open().expect("it is open");
+    let consequence = open.consequence.as_ref().expect("the answer is wrong");
+    let words = crate::text::decision::consequence(open.case.as_ref().expect("a case"), consequence);
+    assert!(words.contains("happen that after a crash of node-0 and node-4, you apply"), "{words}");
+}
+
 /// Opens the first case in which a mistake loses a committed entry, and makes that mistake.
 fn with_a_lost_entry() -> PageSession {
     let mistaken = |number| {

@@ -198,7 +198,7 @@ fn practice_says_why_it_returns_to_a_question() {
 }
 
 #[test]
-fn a_server_that_runs_waits_for_its_links_and_not_to_be_back() {
+fn a_server_that_cannot_win_now_is_told_each_repair_that_it_needs() {
     let (mut session, leader) = led();
     session.update(PlaybackMsg::RunTo { at_us: session.now().0 + 100_000 });
     let node = (leader + 1) % 5;
@@ -208,5 +208,14 @@ fn a_server_that_runs_waits_for_its_links_and_not_to_be_back() {
     session.update(ClusterMsg::Isolate(node));
     assert_eq!(words(&session), "It could win once the links heal.");
     session.update(ClusterMsg::Crash(node));
+    assert_eq!(words(&session), "It could win once it is back and its links heal.");
+    session.update(ClusterMsg::HealAll);
     assert_eq!(words(&session), "It could win once it is back.");
+    session.update(ClusterMsg::Restart(node));
+    for other in 1..=3 {
+        session.update(ClusterMsg::Crash((node + other) % 5));
+    }
+    assert_eq!(words(&session), "It could win once enough servers are back.");
+    session.update(ClusterMsg::Isolate(node));
+    assert_eq!(words(&session), "It could win once enough servers are back and the links heal.");
 }

@@ -156,7 +156,7 @@ fn typed_logs_keep_their_names_and_show_only_terms_in_a_run_a_file_and_a_lesson(
     }
 }
 
-/// Opens Figure 8 (c) of the library, in which node-4 is down.
+/// Opens Figure 8 (c) of the library, in which node-4 is down and cut off.
 fn with_a_crashed_rival() -> PageSession {
     let mut session = session();
     session.update(Msg::OpenLink("#s=commit_figure8_old_term_not_counted&t=109000".to_owned()));
@@ -169,10 +169,10 @@ fn a_crashed_server_could_win_once_it_is_back_unless_its_log_is_too_old() {
     let chance = |session: &PageSession, node: usize| {
         what_if_view(session.world(), Overlays::of_letters("V")).nodes[node].chance
     };
-    assert_eq!(chance(&session, 4), Some(Chance::OnceBack(Back::Itself)));
+    assert_eq!(chance(&session, 4), Some(Chance::OnceBack(Back::ItselfAndLinks)));
     session.update(ClusterMsg::Crash(3));
     assert_eq!(chance(&session, 3), Some(Chance::No));
-    assert_eq!(chance(&session, 4), Some(Chance::OnceBack(Back::All)));
+    assert_eq!(chance(&session, 4), Some(Chance::OnceBack(Back::ServersAndLinks)));
 }
 
 #[test]

@@ -409,7 +409,8 @@ fn an_entry_that_can_be_lost_names_who_would_take_it_away() {
     session.update(SelectionMsg::Select(Selection::Entry { node: 0, index: 3 }));
     let more = inspector_view(&session, Parts::ALL).more;
     let why = more.iter().find(|why| why.question == "Could entry 3 still be lost?").expect("it is asked");
-    assert!(why.answer.starts_with("Yes. node-4 could still replace it once it is back."), "{}", why.answer);
+    let threat = "Yes. node-4 could still replace it once it is back and its links heal.";
+    assert!(why.answer.starts_with(threat), "{}", why.answer);
     assert!(why.answer.contains("node-2 and node-3 would vote for node-4, which"), "{}", why.answer);
 }
 
