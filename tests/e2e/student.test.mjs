@@ -368,7 +368,8 @@ pageTest("A file that cannot be opened is refused with the cause", START, async 
       [Buffer.from(scenario, "latin1"), "Windows-1252"],
       [Buffer.from(scenario, "utf16le"), "UTF-16"],
       [Buffer.from(scenario.replace(",", ",\u00a0")), "column 14: this is a no-break space"],
-      [Buffer.from('{"mini_raft_progress":1,"lessons":7}'), "the progress in it is damaged"],
+      [Buffer.from('{"mini_raft_progress":1,"lessons":7}'), "The progress in it is damaged"],
+      [Buffer.from('{"name":"Ann","progress":3}'), "Did you choose the right file?"],
     ]) {
       await openFile(page, file);
       await page.getByRole("alert").getByText(cause).waitFor();

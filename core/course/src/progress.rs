@@ -36,6 +36,10 @@ pub struct Progress {
     pub decisions_missed: Vec<u64>,
 }
 
+/// The error of reading a file of progress that was cut short or changed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Damaged;
+
 /// An endless series of random questions. Each has its own numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Series {
@@ -72,10 +76,13 @@ impl Progress {
     /// Reads a file. Returns `None` if it is another kind of file.
     ///
     /// # Errors
-    /// Says what is wrong if the file is damaged.
-    pub fn from_json(text: &str) -> Option<Result<Progress, String>> {
-        serde_json::from_str::<Value>(text).ok()?.get("mini_raft_progress")?;
-        Some(serde_json::from_str(text).map_err(|error| format!("the progress in it is damaged: {error}")))
+    /// Fails if the file is damaged.
+    pub fn from_json(text: &str) -> Option<Result<Progress, Damaged>> {
+        let is_progress = match serde_json::from_str::<Value>(text) {
+            Ok(file) => file.get("mini_raft_progress").is_some(),
+            Err(_) => text.contains("\"mini_raft_progress\""),
+        };
+        is_progress.then(|| serde_json::from_str(text).map_err(|_| Damaged))
     }
 
     /// Writes a file.
@@ -204,8 +211,9 @@ mod tests {
     #[test]
     fn a_damaged_file_is_distinguished_from_another_kind_of_file() {
         assert_eq!(Progress::from_json(r#"{"version":1}"#), None);
-        let damaged = Progress::from_json(r#"{"mini_raft_progress":1,"lessons":[]}"#);
-        assert!(matches!(&damaged, Some(Err(cause)) if cause.contains("line 1")), "{damaged:?}");
+        for damaged in [r#"{"mini_raft_progress":1,"lessons":[]}"#, r#"{"mini_raft_progress":1,"less"#] {
+            assert_eq!(Progress::from_json(damaged), Some(Err(Damaged)));
+        }
         assert_eq!(Progress::from_json(&Progress::default().to_json()), Some(Ok(Progress::default())));
     }
 }

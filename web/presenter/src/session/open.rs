@@ -2,13 +2,14 @@
 
 use mini_raft_core::scenario::link::{LinkFault, from_link, text_from_link};
 use mini_raft_core::scenario::{self, Mistakes, Scenario};
+use mini_raft_course::progress::Damaged;
 use mini_raft_course::sites::{self, Site};
 use mini_raft_course::typed_logs::TypedLogs;
 
 use super::{NoticeView, PageSession, Player, RecordingLoader, Tone, play_scenario};
 use crate::links::fragment::{self, Fragment, ScriptedRequests};
 use crate::msg::PageView;
-use crate::text::share::mistakes;
+use crate::text::share::{DAMAGED_PROGRESS, FILE_HAS_MISTAKES, FOREIGN_FILE, mistakes};
 use crate::{i18n, text, tr};
 
 /// Why a link cannot be opened.
@@ -55,7 +56,7 @@ impl PageSession {
                 Ok(()) => {
                     player.notices.show(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED.get()))
                 }
-                Err(cause) => player.notices.show_file_error(name, vec![cause]),
+                Err(Damaged) => player.notices.show_file_refusal(name, DAMAGED_PROGRESS, Vec::new()),
             }
             return;
         }
@@ -67,7 +68,10 @@ impl PageSession {
         let player = &mut self.player;
         match opened {
             Ok(()) => player.notices.show(NoticeView::short(Tone::Plain, text::share::file_opened(name))),
-            Err(found) => player.notices.show_file_error(name, mistakes(&found)),
+            Err(found) if looks_like_ours(text) => {
+                player.notices.show_file_refusal(name, FILE_HAS_MISTAKES, mistakes(&found));
+            }
+            Err(_) => player.notices.show_file_refusal(name, FOREIGN_FILE, Vec::new()),
         }
     }
 
@@ -227,6 +231,13 @@ pub(super) fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
     } else if !link.plays {
         player.pause_at_key_moment();
     }
+}
+
+/// Returns whether a file that cannot be read is meant to be a scenario or a lesson, so that its mistakes are worth
+/// listing. It need not be JSON. Other programs' files often have a field such as `version`, so that alone is not enough.
+fn looks_like_ours(text: &str) -> bool {
+    let has = |field: &str| text.contains(&format!("\"{field}\""));
+    has("until_ms") || has("prediction") || (has("version") && (has("nodes") || has("scenario")))
 }
 
 /// Returns whether a file is meant to be a lesson. It must at least be JSON.

@@ -70,6 +70,23 @@ pub fn file_opened(name: &str) -> String {
     tr!("Opened {name}.")
 }
 
+/// Notice that a file was not opened.
+pub fn file_refused(name: &str) -> String {
+    tr!("{name} cannot be opened. The run goes on as it was.")
+}
+
+/// The reason if the file is of no kind that the page knows.
+pub const FOREIGN_FILE: Phrase =
+    phrase!("The page finds no saved progress, lesson or run in it. Did you choose the right file?");
+
+/// The reason if it is a file of progress.
+pub const DAMAGED_PROGRESS: Phrase =
+    phrase!("The progress in it is damaged. Your progress in this browser has not changed.");
+
+/// The reason if it is a lesson or a scenario. Its mistakes follow.
+pub const FILE_HAS_MISTAKES: Phrase =
+    phrase!("The file has mistakes. If somebody else wrote it, send them these details:");
+
 /// Notice that a reload or Back could not reach the moment at which the user left the run.
 pub const BOOKMARK_TOO_FAR: Phrase = phrase!(
     "You left this run at a later moment. So much happens before it that the page stopped here. Your later steps follow when you play."

@@ -19,7 +19,7 @@ use mini_raft_core::sim::{Command, Setup};
 use mini_raft_core::time::Micros;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::{Action, Attempt, DemoStep, Page};
-use mini_raft_course::progress::{Progress, name_of_own};
+use mini_raft_course::progress::{Damaged, Progress, name_of_own};
 use mini_raft_course::syllabus::Syllabus;
 
 pub use self::answers::{CheckedChoice, choices};
@@ -370,7 +370,7 @@ impl Course {
     }
 
     /// Adds the progress of a file. Returns `None` if the text is another kind of file, and an error if it is damaged.
-    pub(super) fn merge_file(&mut self, text: &str) -> Option<Result<(), String>> {
+    pub(super) fn merge_file(&mut self, text: &str) -> Option<Result<(), Damaged>> {
         Some(Progress::from_json(text)?.map(|file| {
             let mut merged = self.syllabus.progress.clone();
             merged.add_file(&file);

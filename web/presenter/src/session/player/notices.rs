@@ -2,8 +2,9 @@
 
 use mini_raft_core::play::Verdict;
 
-use crate::i18n::is_translated;
+use crate::i18n::{Phrase, is_translated};
 use crate::msg::Msg;
+use crate::text::share::file_refused;
 use crate::{text, tr, trn};
 
 /// How long a notice is shown, in milliseconds. Bad news and the reason for a pause stay longer.
@@ -94,8 +95,13 @@ impl Notices {
 
     /// Shows why a file cannot be opened.
     pub(in crate::session) fn show_file_error(&mut self, name: &str, why: Vec<String>) {
-        let title = tr!("{name} cannot be opened. The run goes on as it was.");
-        self.show(NoticeView::with_english_lines(Tone::Bad, title, why));
+        self.show(NoticeView::with_english_lines(Tone::Bad, file_refused(name), why));
+    }
+
+    /// Shows why a file cannot be opened, in a sentence for everybody. The English `mistakes` are for its author.
+    pub(in crate::session) fn show_file_refusal(&mut self, name: &str, why: Phrase, mistakes: Vec<String>) {
+        let lines = [why.to_string()].into_iter().chain(mistakes.iter().cloned()).collect();
+        self.show(NoticeView { english: mistakes, ..NoticeView::new(Tone::Bad, file_refused(name), lines) });
     }
 
     pub(in crate::session) fn show_language_error(&mut self) {

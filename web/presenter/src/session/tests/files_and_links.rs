@@ -247,6 +247,26 @@ fn a_run_that_is_too_long_for_a_link_says_so_and_is_a_file_all_the_same() {
 }
 
 #[test]
+fn a_foreign_file_and_damaged_progress_are_refused_in_plain_words() {
+    use crate::text::share::{DAMAGED_PROGRESS, FOREIGN_FILE};
+
+    for (text, why) in [
+        (r#"{"name":"Ann","progress":[1,2]}"#, FOREIGN_FILE),
+        (r#"{"version":"2.0","tasks":[]}"#, FOREIGN_FILE),
+        ("[1, 2]", FOREIGN_FILE),
+        ("{}", FOREIGN_FILE),
+        ("My notes", FOREIGN_FILE),
+        ("", FOREIGN_FILE),
+        (r#"{"mini_raft_progress":1,"lessons":7}"#, DAMAGED_PROGRESS),
+        (r#"{"mini_raft_progress":1,"lessons":{"01_fi"#, DAMAGED_PROGRESS),
+    ] {
+        let mut session = session();
+        session.update(Msg::OpenFile { name: "progress.json".to_owned(), text: text.to_owned() });
+        assert_eq!(session.notice().lines, [why.get()], "{text}");
+    }
+}
+
+#[test]
 fn a_file_is_opened_or_refused_with_the_place_of_each_mistake() {
     let mut session = session();
     let number = session.run().id();

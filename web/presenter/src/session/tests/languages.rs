@@ -27,13 +27,14 @@ fn after(msg: Msg) -> PageSession {
 #[test]
 fn a_refusal_is_translated_and_its_details_are_marked_as_english() {
     use_german();
-    let file = Msg::OpenFile { name: "a.json".to_owned(), text: "{".to_owned() };
-    for (msg, title) in
-        [(Msg::OpenLink("#s=1.x".to_owned()), "Der Link ist falsch."), (file, "a.json ist falsch.")]
+    let file = Msg::OpenFile { name: "a.json".to_owned(), text: r#"{"until_ms":"#.to_owned() };
+    for (msg, title, translated_lines) in
+        [(Msg::OpenLink("#s=1.x".to_owned()), "Der Link ist falsch.", 0), (file, "a.json ist falsch.", 1)]
     {
         let notice = after(msg).notice().clone();
         assert_eq!(notice.title, title);
-        assert!(!notice.lines.is_empty() && notice.lines == notice.english, "{notice:?}");
+        assert!(!notice.english.is_empty(), "{notice:?}");
+        assert_eq!(notice.lines[translated_lines..], notice.english);
     }
 }
 
