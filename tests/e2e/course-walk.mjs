@@ -143,6 +143,7 @@ async function walk(names, answers = {}) {
       if (isUpright && document.querySelector(".ring").getBoundingClientRect().top < -1) found.faults.push(`${location.hash}: the hint has scrolled the servers away`);
       await check();
     }
+    if (page === "task") await window.onTask?.(location.hash);
     const next = one(".lesson-steps li:has([aria-current]) + li button");
     await click(next && location.hash.startsWith("#lesson") ? next : one(".lesson-next"));
   }

@@ -51,6 +51,8 @@ pageTest("The essentials have an ending of their own, which offers the other sub
   await press(page, "Finish the essentials");
   await ending.getByText("You can stop here").waitFor();
   assert.deepEqual(await accessibilityFindings(page), []);
+  const markers = await ending.getByRole("list").evaluateAll((lists) => lists.map((list) => getComputedStyle(list).listStyleType));
+  assert.deepEqual(markers, ["decimal", "none"], "a lesson has only the number in its button");
   await ending.getByRole("button", { name: /^14 Too far behind/ }).click();
   await says(page, "Lesson 14");
   await ending.waitFor({ state: "hidden" });
@@ -340,9 +342,40 @@ pageTest("The last card of a lesson links to its section of the paper", { fragme
 
 const WALK = { fragment: "#lesson=0", reducedMotion: "reduce", frameMs: 0 };
 
-pageTest("Nothing of any card is cut off on a laptop, and every step fits without scrolling", { ...WALK, viewport: LAPTOP }, async ({ page }) => {
+/** Uses the controls of the stage that a task offers, and waits for each to follow the run. Returns those that it has used. */
+async function useControls(page) {
+  const used = [];
+  const heal = page.getByRole("button", { name: "Heal all" });
+  if (await heal.isVisible()) {
+    const cuts = page.locator('.lane[data-cut="true"]');
+    if ((await cuts.count()) === 0) await page.locator('.lane[tabindex="0"]').press("Enter");
+    await heal.click();
+    await cuts.first().waitFor({ state: "detached" });
+    await heal.and(page.locator(":disabled")).waitFor();
+    used.push("Heal all");
+  }
+  const power = page.locator(".power:visible").first();
+  if (await power.isVisible()) {
+    const wasOff = await power.getAttribute("data-off");
+    await power.press("Enter");
+    const switched = power.and(page.locator(`:not([data-off="${wasOff}"])`));
+    // Some tasks forbid crashes, and say so.
+    await switched.or(card(page).getByText("Not allowed here")).first().waitFor();
+    used.push("power");
+  }
+  return used;
+}
+
+// The components outlive the cards here, as they do for a student. A link to a task would build them anew.
+pageTest("On a laptop, every card fits without scrolling, and the controls of every task work", { ...WALK, viewport: LAPTOP }, async ({ page }) => {
   await page.evaluate(measureSteps);
+  const used = {};
+  await page.exposeFunction("onTask", async (address) => {
+    used[address] = await useControls(page);
+  });
   await assertNothingIsCut(page);
+  assert.ok(Object.keys(used).length >= LESSON_COUNT, `only the tasks ${Object.keys(used)}`);
+  assert.deepEqual(used["#lesson=10.5"], ["Heal all", "power"]);
   const steps = Object.entries(await page.evaluate(() => window.lackingPixels));
   assert.ok(steps.length > 100, `only ${steps.length} steps`);
   assert.deepEqual(steps.filter(([, lacking]) => lacking > 1), []);

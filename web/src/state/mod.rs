@@ -1,6 +1,11 @@
 //! Signals, which connect the session with the components. The page provides these contexts: [`RunHandle`] and
 //! [`SharedViews`] give components data, [`Dispatcher`] takes the user's requests, and [`Preferences`],
 //! [`Dialogs`] and [`LanguageChoice`] hold what the user has chosen.
+//!
+//! **An effect, or a closure in a view, must read a memo before any memo that is derived from it.** Otherwise Leptos 0.8
+//! can miss a change. To find out whether the effect must run, it checks the derived memo first. That computes the other
+//! one again, without telling the effect, and at its own turn that one counts as unchanged. Where the order is hard to
+//! see, put the closure into a memo: memos, and so the condition of `Show`, do not have this bug.
 
 mod deduplicated;
 mod dialog;

@@ -41,8 +41,8 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
     };
     let highlighted = Memo::new(move |_| view.read().highlighted());
     let now_line = move || {
-        let layout = layout.read();
         let now_us = view.read().now_us;
+        let layout = layout.read();
         line_across(&layout, layout.y(now_us))
     };
     let selected_line = move || selected(&view.read(), &layout.read()).and_then(line_of);

@@ -63,10 +63,11 @@ fn Detail() -> impl IntoView {
         let has_tab = screen.view == PageView::Laboratory && screen.has(Feature::SidePanel);
         has_tab && screen.narration.is_caption() && matches!(selection.get(), Selection::Node(_))
     };
+    let has_note = Memo::new(move |_| !shows_selection.get() && !shows_checks() && !is_told_by_tab());
     view! {
         <div class="detail">
             <Show when=move || shared.has(Feature::MessageDetails)><SelectedMessage/></Show>
-            <Footer has_note=Signal::derive(move || !shows_selection.get() && !shows_checks() && !is_told_by_tab())/>
+            <Footer has_note=Signal::from(has_note)/>
             <Show when=shows_checks><LastChecked/></Show>
             <Show when=shows_inspector><Inspector/></Show>
         </div>

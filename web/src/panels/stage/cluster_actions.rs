@@ -50,8 +50,10 @@ fn NetworkTools() -> impl IntoView {
     let can_act = Memo::new(move |_| may_split(shared) && !asks_about_figure.get());
     let has_unknown_cuts =
         use_run().view(Refresh::Event, |session| session.live.has_unknown_cuts(session.run().now()));
-    let may_have_cut =
-        move || has_unknown_cuts.get() || shared.stage.read().lanes.iter().any(|lane| lane.cut);
+    // A memo, because `can_act` is derived from the stage: see `crate::state`.
+    let can_heal = Memo::new(move |_| {
+        can_act.get() && (has_unknown_cuts.get() || shared.stage.read().lanes.iter().any(|lane| lane.cut))
+    });
     view! {
         <button
             class="tool split"
@@ -78,7 +80,7 @@ fn NetworkTools() -> impl IntoView {
         <button
             class="tool heal-all"
             type="button"
-            disabled=move || !can_act.get() || !may_have_cut()
+            disabled=move || !can_heal.get()
             on:click=move |_| dispatcher.send(ClusterMsg::HealAll)
         >
             {tool_face(Glyph::Heal, t!("Heal all"))}

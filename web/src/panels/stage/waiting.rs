@@ -69,13 +69,17 @@ fn pill<F: Fn(u64, Press) + Copy + Send + 'static>(
         stack.pills.iter().find(|(message, _)| message.id == id).unwrap_or(&first).clone()
     });
     let message = move || placed.get().0;
-    let label =
-        move || tr!("{message}, {link}: deliver", message = message().words, link = stack.read().link.name);
+    // These read `stack` before `placed`, which is derived from it: see `crate::state`.
+    let label = move || {
+        let link = stack.read().link.name.clone();
+        tr!("{message}, {link}: deliver", message = message().words)
+    };
     let shapes = move || {
+        let angle = stack.read().angle;
         let (message, area) = placed.get();
         view! {
             {leptos::svg::title().child(message.style.label)}
-            {framed_words(message.words, area, Some(stack.read().angle))}
+            {framed_words(message.words, area, Some(angle))}
         }
     };
     let deliver = move |press: Press| on_press(id, press);
