@@ -64,7 +64,10 @@ pub fn Counterexample() -> impl IntoView {
 fn Step(step: StepView) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let StepView { at, say, is_english, verdict, show_msg } = step;
-    let go = move |_| dispatcher.send(show_msg.clone());
+    let go = move |_| {
+        browser::reveal_stage();
+        dispatcher.send(show_msg.clone());
+    };
     view! {
         <li>
             <button type="button" on:click=go>
