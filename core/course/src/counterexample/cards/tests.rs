@@ -98,6 +98,9 @@ fn faults(scenario: &Scenario, why: &Explanation, card: &[Claim]) -> Vec<String>
     if !(2..=4).contains(&card.len()) || !card.is_sorted_by_key(Claim::at) {
         faults.push("it needs two to four steps, in the order of time".to_owned());
     }
+    if card.iter().any(|step| step.differs && step.at() < why.parted_at) {
+        faults.push(format!("a step differs before the runs part, at {}", why.parted_at));
+    }
     if !card.iter().any(|step| step.differs) {
         faults.push("no step differs from the run with all rules".to_owned());
     }
