@@ -3,8 +3,8 @@
 #
 #   docker build -t mini-raft .
 #
-# Without a client token, anybody who reaches the port has full access: see docs/operations.md. So publish it to this
-# machine alone, as in --publish 127.0.0.1:8000:8000, or name a file with a token in MINI_RAFT_CLIENT_TOKEN_FILE.
+# The node listens on all addresses, so it needs a file with a client token in MINI_RAFT_CLIENT_TOKEN_FILE. With
+# MINI_RAFT_ALLOW_ANONYMOUS=true it starts without one, and anybody who reaches the port has full access.
 # Nothing is encrypted without MINI_RAFT_TLS_CERT_FILE, MINI_RAFT_TLS_KEY_FILE and MINI_RAFT_TLS_CA_FILE. With them,
 # replace the health check: it needs the node's own https:// URL, and --ca-file.
 # The peer secret protects only the messages between nodes.

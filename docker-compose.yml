@@ -21,11 +21,12 @@
 # Their volumes know all addresses by then, so remove MINI_RAFT_PEERS below;
 # a node that loses its volume then needs the settings for a join.
 #
-# These nodes do not use TLS. Without a client token, anybody who reaches
-# a port has full access: see docs/operations.md. So the ports are open on this
-# machine alone. To require a token, write 32 random characters into a
-# file client-token that the user 10001 may read, and remove the "#" from the
-# lines with secrets, client-token and CLIENT_TOKEN below.
+# These nodes use neither TLS nor a client token: anybody who reaches a port has
+# full access. So the ports are open on this machine alone. That holds only from
+# Docker 28 on: with older versions, other machines in your network can reach
+# them too. To require a token, write 32 random characters into a file
+# client-token that the user 10001 may read, remove the "#" from the lines with
+# secrets, client-token and CLIENT_TOKEN below, and delete ALLOW_ANONYMOUS.
 # The peer secret protects only the messages between nodes. If the running nodes
 # read theirs from a file on the host, update all of them at once.
 ---
@@ -48,11 +49,12 @@ x-environment: &environment
   MINI_RAFT_CLUSTER: compose
   MINI_RAFT_PEER_SECRET_FILE: /secret/peer-secret
   # Clients on this machine cannot follow a redirect to http://node-2:8000. So
-  # nodes forward requests that use these names to the leader.
+  # nodes never redirect requests that use these names.
   MINI_RAFT_PUBLIC_NAMES: localhost,127.0.0.1
   # The default quota assumes that a node has its machine to itself.
   # With this one, each volume can need up to 2 GiB of disk space.
   MINI_RAFT_QUOTA: 128MiB
+  MINI_RAFT_ALLOW_ANONYMOUS: "true"
   # MINI_RAFT_CLIENT_TOKEN_FILE: /run/secrets/client-token
   MINI_RAFT_PEERS: >-
     node-0=http://node-0:8000,

@@ -2,7 +2,8 @@
 #
 #   docker build --tag mini-raft:0.1.11 .      # then bring the image to the nodes of Kubernetes, or to a registry
 #   mini-raft secret peer-secret
-#   kubectl create secret generic mini-raft --from-file=peer-secret
+#   mini-raft secret client-token
+#   kubectl create secret generic mini-raft --from-file=peer-secret --from-file=client-token
 #   kubectl apply -f statefulset.yaml
 #
 # When all pods are ready, replace MINI_RAFT_PEERS by MINI_RAFT_JOIN below, and apply the file again. From then on, a pod
@@ -35,9 +36,8 @@
 #
 #   kubectl exec node-0 -- /mini-raft status --url http://node-0.mini-raft:8000
 #
-# These nodes do not encrypt their traffic. Without a client token, the pods with that label have full access: see
-# docs/operations.md. To require a token, add --from-file=client-token=FILE to the secret, and remove the "#" before
-# MINI_RAFT_CLIENT_TOKEN_FILE.
+# Clients need the token in the file client-token; commands in a node's pod have it already. These nodes do not encrypt
+# their traffic: see docs/operations.md.
 # The peer secret protects only the messages between nodes.
 
 # For clients. It sends them only to pods that are ready.
@@ -119,11 +119,11 @@ spec:
             - { name: MINI_RAFT_LISTEN, value: "0.0.0.0:8000" }
             - { name: MINI_RAFT_DATA, value: /data }
             - { name: MINI_RAFT_PEER_SECRET_FILE, value: /secret/peer-secret }
-            # - { name: MINI_RAFT_CLIENT_TOKEN_FILE, value: /secret/client-token }
+            - { name: MINI_RAFT_CLIENT_TOKEN_FILE, value: /secret/client-token }
             - name: NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
-            # The names that `kubectl port-forward` and other pods use; a final dot is allowed. A node forwards requests
-            # to these names to the leader, instead of redirecting them.
+            # The names that `kubectl port-forward` and other pods use; a final dot is allowed. A node never redirects
+            # requests to these names.
             - name: MINI_RAFT_PUBLIC_NAMES
               value: >-
                 localhost,

@@ -32,8 +32,9 @@ def _write_across_a_kill(cluster, url, prefix, new_session):
     def write():
         with new_session() as session:
             while not stop.is_set():
-                key = f"{prefix}-{next(numbers)}"
-                outcomes[key] = _create(session, f"{url}/{key}")
+                number = next(numbers)
+                key = f"{prefix}-{number}"
+                outcomes[key] = _create(session, "POST" if number % 2 else "PUT", f"{url}/{key}")
                 if outcomes[key] != "done":
                     stop.wait(0.1)
 
@@ -54,10 +55,13 @@ def _write_across_a_kill(cluster, url, prefix, new_session):
     return outcomes
 
 
-def _create(session, url):
+def _create(session, method, url):
     """Writes a key that must not exist, as a client takes a lock. Returns `done`, or the outcome of the error."""
+    headers = {"If-None-Match": "*"}
+    if method == "POST":
+        headers["Raft-Write"] = "put"
     try:
-        answer = session.put(url, data="v", headers={"If-None-Match": "*"}, timeout=PATIENCE_S)
+        answer = session.request(method, url, data="v", headers=headers, timeout=PATIENCE_S)
     except requests.ConnectionError:
         return "unknown"
     if answer.ok:

@@ -10,8 +10,7 @@ from mini_raft_client.types import File
 KEY = "generated/client"
 VALUE = bytes(range(256))
 
-# A follower redirects requests without a body to the leader.
-client = Client(base_url=sys.argv[1], follow_redirects=True)
+client = Client(base_url=sys.argv[1])
 assert put.sync_detailed(KEY, client=client, body=File(BytesIO(VALUE))).status_code == 201
 assert get.sync_detailed(KEY, client=client).content == VALUE
 assert delete.sync_detailed(KEY, client=client).status_code == 204

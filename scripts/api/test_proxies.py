@@ -99,19 +99,14 @@ def test_a_follower_behind_nginx_asks_the_leader_and_redirects_nobody(cluster, n
         use(url, "nginx-follower")
 
 
-@pytest.mark.parametrize(
-    ("settings", "outcome"),
-    [
-        ("proxy_http_version 1.0;", "unknown"),
-        # The default since nginx 1.29.7 looks like a mapped port. The manual names it, and the line that cures it.
-        ("proxy_http_version 1.1;", "not_applied"),
-        ("proxy_http_version 1.1; proxy_set_header X-Forwarded-For $remote_addr;", "unknown"),
-    ],
-)
-def test_nginx_that_passes_on_its_own_port(cluster, nginx, settings, outcome):
-    with nginx(cluster.addresses().values(), f"proxy_set_header Host $http_host; {settings}") as url:
-        answer = requests.delete(f"{url}/v1/kv/absent?forward=true")
-        assert (answer.status_code, answer.json()["outcome"]) == (404, outcome)
+def test_only_a_post_is_denied_behind_nginx_that_leaves_no_trace(cluster, nginx):
+    with nginx(cluster.addresses().values(), "proxy_set_header Host $http_host; proxy_http_version 1.1;") as url:
+        # nginx sends requests to the nodes in turn.
+        for _ in range(3):
+            deleted = requests.delete(f"{url}/v1/kv/absent")
+            assert (deleted.status_code, deleted.json()["outcome"]) == (404, "unknown")
+            posted = requests.post(f"{url}/v1/kv/absent", headers={"Raft-Write": "delete"})
+            assert (posted.status_code, posted.json()["outcome"]) == (404, "not_applied")
 
 
 def test_a_cluster_is_used_through_haproxy(cluster, haproxy):

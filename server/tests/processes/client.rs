@@ -115,6 +115,39 @@ async fn a_write_that_was_not_answered_is_sent_again_with_the_same_key() {
     assert!(keys.iter().all(|key| *key == keys[0]), "one request, one key: {keys:?}");
 }
 
+#[tokio::test]
+async fn a_write_is_a_post_and_falls_back_only_for_the_attempt_that_gets_405() {
+    let old = problem(405, "method_not_allowed", "not_applied");
+    let acts = vec![old.clone(), problem(503, "no_leader", "not_applied"), ok(""), old, ok("")];
+    let (node, of_node) = fake(acts).await;
+    let mut client = client(&[&node], LONG);
+    client.set("a", Bytes::from("1"), &WriteCondition::Absent).await.expect("an answer");
+    client.delete("a", &WriteCondition::Always).await.expect("an answer");
+    let asked = of_node.asked();
+    let what: Vec<&str> = asked.iter().map(|asked| asked.what.trim_end_matches(" /v1/kv/a")).collect();
+    assert_eq!(what, ["POST", "PUT", "POST", "POST", "DELETE"]);
+    let has = |at: usize, name: &str, value: &str| asked[at].headers.contains(&(name.into(), value.into()));
+    assert!(has(0, "raft-write", "put") && has(3, "raft-write", "delete"));
+    assert!(has(1, "if-none-match", "*") && has(1, "content-length", "1"));
+    assert!(asked[0].key.is_some() && asked[0].key == asked[1].key && asked[3].key == asked[4].key);
+}
+
+/// A proxy does not repeat a `POST` when its node dies, so the client must.
+#[tokio::test]
+async fn a_write_is_sent_again_after_the_error_of_a_proxy_which_leaves_it_in_doubt() {
+    for status in [502, 504] {
+        let (proxy, of_proxy) = fake(vec![stranger(status), ok("")]).await;
+        let written = client(&[&proxy], LONG).set("a", Bytes::new(), &WriteCondition::Always).await;
+        assert!(written.expect("an answer").is_some());
+        let asked = of_proxy.asked();
+        assert!(asked.len() == 2 && asked[0].key == asked[1].key, "{asked:?}");
+
+        let (proxy, _) = fake(vec![stranger(status), problem(507, "quota_exceeded", "not_applied")]).await;
+        let refused = client(&[&proxy], LONG).set("a", Bytes::new(), &WriteCondition::Always).await;
+        assert!(matches!(refused, Err(CallFailure::Unknown(_))), "{refused:?}");
+    }
+}
+
 /// A large value takes time. Sending it again and again would only add to the load of a busy node.
 #[tokio::test]
 async fn a_node_that_lives_is_waited_for() {

@@ -325,7 +325,7 @@ impl WorkloadClient {
             let receipt = self.client.set(key, value, condition).await.map_err(client_error)?;
             return Ok(receipt.is_some());
         }
-        let request = condition.on(ApiRequest::write_once(Method::PUT, path_of(key), value));
+        let request = condition.on(ApiRequest::write_once(Method::PUT, path_of(key), value).posted());
         match self.client.call(&request).await {
             Ok(_) => Ok(true),
             Err(CallFailure::Refused(problem))

@@ -92,6 +92,7 @@ impl Flags {
         let Tuning { election_timeout_ms, heartbeat_ms, has_leases, quota_bytes } = tuning;
         let args = NodeArgs {
             listen: Some(format!("0.0.0.0:{PORT}")),
+            allow_anonymous: Some(true.to_string()),
             data: Some("/disk".to_owned()),
             snapshot_every: snapshot_every.map(|entries| entries.to_string()),
             election_timeout_ms: Some(format!(

@@ -76,6 +76,12 @@ impl HttpRequest {
         self
     }
 
+    /// Turns a `PUT` or a `DELETE` into the same write as a `POST`.
+    pub(super) fn posted(self) -> HttpRequest {
+        let write = self.method.as_str().to_ascii_lowercase();
+        HttpRequest { method: Method::POST, ..self }.with_header("raft-write", write)
+    }
+
     /// Adds a parameter to the query, if it has a value.
     pub(super) fn with_option(mut self, name: &str, value: Option<impl ToString>) -> HttpRequest {
         if let Some(value) = value {

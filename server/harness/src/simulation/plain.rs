@@ -103,7 +103,7 @@ impl PlainClient {
             let client = self.another();
             let node = self.draw_node();
             let request = Request::Write(self.draw_write());
-            let sent = request.to_http().with_option("forward", Some(true));
+            let sent = request.to_http().posted();
             crowd.spawn(async move { client.attempt(node, &request, &sent, STALL).await });
         }
         crowd.join_all().await;
@@ -176,9 +176,12 @@ impl PlainClient {
     /// Sends a request to a random node, and follows redirects. Returns whether the request has its result.
     async fn try_once(&mut self, request: &Request) -> bool {
         let mut sent = request.to_http();
+        // Most writes are a `POST`, because only its refusals promise that the write has no effect.
+        if matches!(request, Request::Write(_)) && self.rng.chance(0.8) {
+            sent = sent.posted();
+        }
         if request.needs_leader() {
-            sent = sent
-                .with_option("forward", *pick(&mut self.rng, &[None, Some(true), Some(true), Some(false)]));
+            sent = sent.with_option("forward", *pick(&mut self.rng, &[None, None, Some(true), Some(false)]));
         }
         if matches!(request, Request::Write(WriteRequest { value: Some(_), .. })) && self.rng.chance(0.5) {
             let count = self.rng.between(1, 3) as usize;

@@ -207,7 +207,7 @@ impl Position {
         let id: u64 = match (field(event, "id:"), field(event, "data:")) {
             // A comment keeps the connection alive.
             (None, None) => return Ok(()),
-            (id, _) => id.and_then(|id| id.parse().ok()).context("an event has no index as its id")?,
+            (id, _) => id.and_then(index_in).context("an event has no index in its id")?,
         };
         let next = self.next_change(reference);
         let data: Value = serde_json::from_str(field(event, "data:").unwrap_or("null"))?;
@@ -257,10 +257,18 @@ impl Position {
             }
             (name, _) => bail!("it sends the event {:?} with the id {id}", name.unwrap_or_default()),
         }
+        // The position that follows "lagged" leaves its claim in force.
+        if !data.is_null() || self.after != Some(id) {
+            self.oldest = data["oldest"].as_u64();
+        }
         self.after = Some(id);
-        self.oldest = data["oldest"].as_u64();
         Ok(())
     }
+}
+
+/// The index in the id of an event, which the identity of the cluster may follow.
+fn index_in(id: &str) -> Option<u64> {
+    id.split('-').next()?.parse().ok()
 }
 
 /// The value of a field of a server-sent event. `name` includes the colon.

@@ -14,12 +14,12 @@ use tokio::time::{sleep, timeout};
 
 use super::handshake::handshake;
 use super::problem::Problem;
-use super::proxied::{HiddenAttempts, ProxyDetector};
+use super::proxied::HiddenAttempts;
 use super::serve::HEADER_BYTES_MAX;
 use super::{client_auth, fast_path, metrics};
 use crate::client::WAITS_TO_JOIN;
 use crate::platform::Listener;
-use crate::settings::{ClientToken, NodeSettings, NodeTls, PeerUrl};
+use crate::settings::{ClientToken, NodeSettings, NodeTls};
 
 /// Most waits are shorter, and their connections are better left to the real server.
 const DELAY: Duration = Duration::from_secs(2);
@@ -40,12 +40,10 @@ pub(crate) async fn serve_before_joining(listener: &mut Listener, settings: &Nod
         };
         let token = settings.client_token.clone();
         let tls = settings.tls.clone();
-        let detector = ProxyDetector::new(settings, settings.own_url().map(PeerUrl::authority));
         connections.spawn(timeout(CONNECTION_TIMEOUT, async move {
             let stream = handshake(stream, tls.as_ref()).await?;
-            let service = service_fn(|request| {
-                std::future::ready(answer(&request, token.as_ref(), tls.as_ref(), &detector))
-            });
+            let service =
+                service_fn(|request| std::future::ready(answer(&request, token.as_ref(), tls.as_ref())));
             let mut builder = http1::Builder::new();
             builder.keep_alive(false).half_close(true).max_buf_size(HEADER_BYTES_MAX);
             builder.serve_connection(TokioIo::new(stream), service).await.ok()
@@ -58,7 +56,6 @@ fn answer(
     request: &Request<Incoming>,
     token: Option<&ClientToken>,
     tls: Option<&NodeTls>,
-    detector: &ProxyDetector,
 ) -> Result<Response, &'static str> {
     let unavailable = StatusCode::SERVICE_UNAVAILABLE;
     let answer = match (request.uri().path(), client_auth::refused(token, request.headers())) {
@@ -70,7 +67,7 @@ fn answer(
         ("/metrics", None) => metrics::before_joining(tls, request.headers()),
         _ => {
             let problem = Problem::not_applied(unavailable, "starting", WAITS_TO_JOIN).retry_after_ms(200);
-            HiddenAttempts::of(request, detector).correct(problem.into_response())
+            HiddenAttempts::of(request).correct(problem.into_response())
         }
     };
     Ok(fast_path::protected(answer))

@@ -14,8 +14,8 @@ const KEPT_BYTES_MAX: usize = 8 << 20;
 /// About what it costs to keep a piece, besides its bytes.
 const PIECE_OVERHEAD: usize = 192;
 
-/// The index of a change, and where in its value a piece begins; `None` for the first piece.
-type PieceId = (u64, Option<ValueRest>);
+/// The id of an event, and where in its value a piece begins; `None` for the first piece.
+type PieceId = (Arc<str>, Option<ValueRest>);
 
 /// The latest pieces of events that any watcher has asked for. Clones share them.
 #[derive(Clone, Debug, Default)]
@@ -38,7 +38,11 @@ struct Piece {
 
 impl ChangeEvents {
     /// The pieces of the event of this change. Each is looked up, or encoded, only when the caller asks for it.
-    pub(super) fn pieces_of(&self, change: Arc<KeyChange>) -> impl Iterator<Item = Bytes> + use<> {
+    pub(super) fn pieces_of(
+        &self,
+        change: Arc<KeyChange>,
+        event_id: Arc<str>,
+    ) -> impl Iterator<Item = Bytes> + use<> {
         let events = self.clone();
         let mut rest = None;
         let mut is_done = false;
@@ -46,20 +50,20 @@ impl ChangeEvents {
             if is_done {
                 return None;
             }
-            let piece = events.piece(&change, rest);
+            let piece = events.piece(&change, &event_id, rest);
             rest = piece.next;
             is_done = rest.is_none();
             Some(piece.bytes)
         })
     }
 
-    fn piece(&self, change: &KeyChange, rest: Option<ValueRest>) -> Piece {
+    fn piece(&self, change: &KeyChange, event_id: &Arc<str>, rest: Option<ValueRest>) -> Piece {
         let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let id = (change.index, rest);
+        let id = (event_id.clone(), rest);
         if let Some(piece) = kept.pieces.get(&id) {
             return piece.clone();
         }
-        let piece = Piece::of(change, rest);
+        let piece = Piece::of(change, event_id, rest);
         kept.push(id, piece.clone());
         piece
     }
@@ -68,7 +72,7 @@ impl ChangeEvents {
 impl KeptPieces {
     fn push(&mut self, id: PieceId, piece: Piece) {
         self.bytes += piece.weight();
-        self.pieces.insert(id, piece);
+        self.pieces.insert(id.clone(), piece);
         self.order.push_back(id);
         while self.bytes > KEPT_BYTES_MAX
             && let Some(oldest) = self.order.pop_front().and_then(|id| self.pieces.remove(&id))
@@ -80,7 +84,7 @@ impl KeptPieces {
 
 impl Piece {
     /// Encodes the piece of an event that begins at `rest`. Without that, it is the first piece, which has the key.
-    fn of(KeyChange { index, key, value }: &KeyChange, rest: Option<ValueRest>) -> Piece {
+    fn of(KeyChange { index, key, value }: &KeyChange, event_id: &str, rest: Option<ValueRest>) -> Piece {
         let mut out = Vec::new();
         if rest.is_none() {
             let key = json_text(key);
@@ -93,7 +97,7 @@ impl Piece {
             ValueChange::Deleted => None,
         };
         if next.is_none() {
-            out.extend_from_slice(format!("}}\nid: {index}\n\n").as_bytes());
+            out.extend_from_slice(format!("}}\nid: {event_id}\n\n").as_bytes());
         }
         Piece { bytes: out.into_boxed_slice().into(), next }
     }
@@ -112,7 +116,7 @@ mod tests {
     }
 
     fn pieces(events: &ChangeEvents, change: &Arc<KeyChange>) -> Vec<Bytes> {
-        events.pieces_of(change.clone()).collect()
+        events.pieces_of(change.clone(), change.index.to_string().into()).collect()
     }
 
     #[test]
@@ -125,6 +129,16 @@ mod tests {
         assert_eq!(text(zeros(7, 100_000)), event(&format!(r#""deleted":false,"value":"{value}""#)));
         let deleted = KeyChange { index: 7, key: "k\n".into(), value: ValueChange::Deleted };
         assert_eq!(text(Arc::new(deleted)), event(r#""deleted":true"#));
+    }
+
+    /// A node may learn the identity of its cluster after it has sent a change.
+    #[test]
+    fn a_change_is_encoded_again_for_another_id() {
+        let events = ChangeEvents::default();
+        for id in ["7", "7-ab"] {
+            let event: Vec<Bytes> = events.pieces_of(zeros(7, 1), id.into()).collect();
+            assert!(event.concat().ends_with(format!("\nid: {id}\n\n").as_bytes()), "{event:?}");
+        }
     }
 
     #[test]

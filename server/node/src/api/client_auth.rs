@@ -1,7 +1,4 @@
 //! Client authentication: with `--client-token-file`, a node serves only requests with a token of that file.
-//!
-//! The event streams of a browser cannot send an `Authorization` header, so a browser exchanges the token for a session
-//! cookie.
 
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -15,10 +12,7 @@ use super::{App, problem};
 use crate::client::{Http, Token};
 use crate::settings::{AcceptedToken, ClientToken};
 
-/// The beginning of the name of a cookie that holds a session.
-const COOKIE: &str = "mini-raft-session";
-
-/// Serves only requests with a token or a session. A stream of events ends when its token is removed.
+/// Serves only requests with a token. A stream of events ends when its token is removed.
 pub(super) async fn check(State(app): State<App>, request: Request, next: Next) -> Response {
     let Some(tokens) = &app.client_token else { return problem::completed(&app, next.run(request).await) };
     let Some(token) = shown(tokens, request.headers()) else { return refusal(request.headers()) };
@@ -35,7 +29,7 @@ pub(super) fn add_public_details(app: &App, answer: Response) -> Response {
     if app.client_token.is_some() { answer } else { problem::completed(app, answer) }
 }
 
-/// The answer to a request without a valid token or session; `None` if it may be served.
+/// The answer to a request without a valid token; `None` if it may be served.
 pub(super) fn refused(tokens: Option<&ClientToken>, headers: &HeaderMap) -> Option<Response> {
     let tokens = tokens?;
     if shown(tokens, headers).is_some() { None } else { Some(refusal(headers)) }
@@ -56,47 +50,14 @@ fn refusal(headers: &HeaderMap) -> Response {
     response
 }
 
-/// The valid token that a request shows, itself or as a session.
+/// The valid token that a request shows.
 fn shown(tokens: &ClientToken, headers: &HeaderMap) -> Option<AcceptedToken> {
-    bearer_token(tokens, headers).or_else(|| session_token(tokens, headers))
-}
-
-fn bearer_token(tokens: &ClientToken, headers: &HeaderMap) -> Option<AcceptedToken> {
     let authorization = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
     let (scheme, sent) = authorization.split_once(' ')?;
     if !scheme.eq_ignore_ascii_case("bearer") {
         return None;
     }
     tokens.find(|token| token.is(sent.trim().as_bytes()))
-}
-
-fn session_token(tokens: &ClientToken, headers: &HeaderMap) -> Option<AcceptedToken> {
-    let lines = headers.get_all(header::COOKIE).iter().filter_map(|line| line.to_str().ok());
-    let cookies = lines.flat_map(|line| line.split(';')).filter_map(|cookie| cookie.split_once('='));
-    let mut sessions = cookies.filter(|(name, _)| name.trim().starts_with(COOKIE));
-    sessions.find_map(|(_, session)| tokens.find(|token| token.is_session(session.trim().as_bytes())))
-}
-
-/// `POST /v1/session`: sets a session cookie. [`check`] has verified the token.
-pub(super) async fn session(State(app): State<App>, headers: HeaderMap) -> Response {
-    let mut response = StatusCode::NO_CONTENT.into_response();
-    // If the client's token was removed just now, it gets no cookie. One for another token would outlast the removal.
-    if let Some(token) = app.client_token.as_ref().and_then(|tokens| shown(tokens, &headers)) {
-        // Browsers send the origin of the page with each POST. Behind a proxy, its scheme differs from this node's.
-        let origin = headers.get(header::ORIGIN);
-        let is_https = origin.map_or(app.tls.is_some(), |origin| origin.as_bytes().starts_with(b"https://"));
-        let cookie = cookie_of(&token.session(), is_https);
-        let cookie = HeaderValue::try_from(cookie).expect("a session is hexadecimal");
-        response.headers_mut().insert(header::SET_COOKIE, cookie);
-    }
-    response
-}
-
-/// The value of `Set-Cookie` for a session. A browser keeps one cookie of each name for all ports and schemes of a host,
-/// so each token needs a name of its own. So does each scheme: plain HTTP neither gets nor replaces a secure cookie.
-fn cookie_of(session: &str, is_https: bool) -> String {
-    let (scheme, secure) = if is_https { ("https", "; Secure") } else { ("http", "") };
-    format!("{COOKIE}-{scheme}-{}={session}; Path=/; HttpOnly; SameSite=Strict{secure}", &session[..8])
 }
 
 impl App {
@@ -128,17 +89,5 @@ impl App {
     fn token_for(&self, headers: &HeaderMap) -> Option<AcceptedToken> {
         let tokens = self.client_token.as_ref()?;
         Some(shown(tokens, headers).unwrap_or_else(|| tokens.first()))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn clusters_on_one_host_do_not_replace_each_others_cookie() {
-        let name = |session, is_https| cookie_of(session, is_https).split('=').next().map(str::to_owned);
-        assert_ne!(name("0123456789", false), name("abcdef0123", false));
-        assert_ne!(name("0123456789", false), name("0123456789", true));
     }
 }

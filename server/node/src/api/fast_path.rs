@@ -9,7 +9,7 @@ use std::pin::pin;
 use axum::Router;
 use axum::body::Body;
 use axum::extract::{Request, State};
-use axum::http::{HeaderValue, Method, header};
+use axum::http::{HeaderName, HeaderValue, Method, header};
 use axum::response::{IntoResponse, Response};
 use hyper::body::Incoming;
 use hyper::service::Service;
@@ -17,6 +17,8 @@ use hyper_util::service::TowerToHyperService;
 
 use super::{App, client_auth, cluster, cross_site, forward, kv, problem};
 use crate::client::NODE_URL;
+
+const RESOURCE_POLICY: HeaderName = HeaderName::from_static("cross-origin-resource-policy");
 
 /// Serves all requests. Clones are cheap.
 #[derive(Clone)]
@@ -61,6 +63,9 @@ pub(super) fn protected(mut answer: Response) -> Response {
     headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
     // A value may look like a page with scripts.
     headers.entry(header::X_CONTENT_TYPE_OPTIONS).or_insert(HeaderValue::from_static("nosniff"));
+    // Another site could embed a value as an image or a script. Over plain HTTP, browsers send no `Sec-Fetch-Site`, by
+    // which `cross_site` would recognise such a request.
+    headers.insert(RESOURCE_POLICY, HeaderValue::from_static("same-origin"));
     answer
 }
 
@@ -68,7 +73,7 @@ pub(super) fn protected(mut answer: Response) -> Response {
 fn is_for_one_key(request: &Request) -> bool {
     let key = request.uri().path().strip_prefix(kv::PATH_OF_KEYS);
     key.is_some_and(|key| !key.is_empty())
-        && [Method::GET, Method::PUT, Method::DELETE].contains(request.method())
+        && [Method::GET, Method::POST, Method::PUT, Method::DELETE].contains(request.method())
 }
 
 /// Does the same as the router's middleware, in the same order.
@@ -85,6 +90,7 @@ async fn serve_key(app: App, request: Request) -> Response {
         let here = async |request: Request| {
             let state = State(app.clone());
             let served = match *request.method() {
+                Method::POST => kv::post(state, request).await,
                 Method::PUT => kv::put(state, request).await,
                 Method::DELETE => kv::delete(state, request).await,
                 _ => kv::get(state, request).await,

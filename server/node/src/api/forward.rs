@@ -1,14 +1,12 @@
-//! Requests that only the leader can serve: a follower forwards them to it, or redirects the client there.
+//! Requests that only the leader can serve: a follower forwards them to it, unless the client asks for a redirect.
 //!
-//! A request with a body is forwarded by default. Many clients read the body from a stream, cannot send it a second
-//! time, and would follow a redirect with an empty one.
-//!
-//! If clients need a token, every request is forwarded, because most clients do not send the token to another address.
+//! A redirect is no safe default. Behind a tunnel, the leader's address may lead to another cluster. And many clients
+//! follow a redirect without their body or their token.
 
 use std::error::Error;
 use std::time::Duration;
 
-use axum::body::{Body, HttpBody};
+use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header};
@@ -57,12 +55,12 @@ pub(super) async fn layer(State(app): State<App>, request: Request, next: Next) 
 }
 
 /// Serves a request on this node. If that answers with a redirect to the leader, forwards the request there instead,
-/// unless the client can follow the redirect.
+/// unless the client has asked for the redirect.
 pub(super) async fn serve<F>(app: &App, request: Request, here: impl FnOnce(Request) -> F) -> Response
 where
     F: Future<Output = Response>,
 {
-    let hidden_attempts = HiddenAttempts::of(&request, &app.proxy_detector);
+    let hidden_attempts = HiddenAttempts::of(&request);
     let answer = if is_forwarded(app, &request) {
         serve_or_forward(app, request, here).await
     } else {
@@ -142,14 +140,11 @@ fn is_forwarded(app: &App, request: &Request) -> bool {
         return false;
     }
     // Clients behind a proxy may be unable to reach the leader's own address.
-    cross_site::has_public_host(&app.identity.public, headers)
-        || forward_option(request.uri())
-            .unwrap_or_else(|| app.client_token.is_some() || !request.body().is_end_stream())
+    !asks_for_redirect(request.uri()) || cross_site::has_public_host(&app.identity.public, headers)
 }
 
-/// The option `?forward=true` or `?forward=false`.
-fn forward_option(uri: &Uri) -> Option<bool> {
-    uri.query()?.split('&').find_map(|part| part.strip_prefix("forward=")?.parse().ok())
+fn asks_for_redirect(uri: &Uri) -> bool {
+    uri.query().is_some_and(|query| query.split('&').any(|option| option == "forward=false"))
 }
 
 /// Sends a client's request to another node and returns its answer. `target` names that node in errors.
@@ -161,16 +156,13 @@ pub(super) async fn proxy_request(
     target: &str,
 ) -> Response {
     let changes_nothing = head.method.is_safe();
-    let is_proxied = app.proxy_detector.is_proxied(head.version, &head.headers);
     let is_feed = uri.path() == "/v1/events";
     let mut forwarded = hyper::Request::new(Full::new(payload));
     *forwarded.method_mut() = head.method;
     *forwarded.headers_mut() = head.headers;
     remove_hop_by_hop(forwarded.headers_mut());
-    // The other node must know of the proxy. It does not get the `Host`, and an older version knows fewer headers.
-    if is_proxied {
-        forwarded.headers_mut().append(header::VIA, HeaderValue::from_static("1.1 proxy"));
-    }
+    // RFC 9110, 7.6.3. Without it, a node up to 0.1.10 assumes that nobody has repeated a `PUT` or a `DELETE`.
+    forwarded.headers_mut().append(header::VIA, HeaderValue::from_static("1.1 mini-raft"));
     for name in OF_THIS_NODE {
         forwarded.headers_mut().remove(name);
     }
@@ -272,12 +264,12 @@ mod tests {
     }
 
     #[test]
-    fn a_client_may_choose_between_forwarding_and_a_redirect() {
-        let option = |uri: &'static str| forward_option(&Uri::from_static(uri));
-        assert_eq!(option("/v1/kv/a?forward=true"), Some(true));
-        assert_eq!(option("/v1/kv/a?consistency=lease&forward=false"), Some(false));
-        for silent in ["/v1/kv/a", "/v1/kv/a?x=forward=true", "/v1/kv/forward=true"] {
-            assert_eq!(option(silent), None, "{silent}");
+    fn only_its_option_asks_for_a_redirect() {
+        let asks = |uri: &'static str| asks_for_redirect(&Uri::from_static(uri));
+        assert!(asks("/v1/kv/a?forward=false") && asks("/v1/kv/a?consistency=lease&forward=false"));
+        for other in ["/v1/kv/a", "/v1/kv/a?forward=true", "/v1/kv/a?x=forward=false", "/v1/kv/forward=false"]
+        {
+            assert!(!asks(other), "{other}");
         }
     }
 

@@ -15,6 +15,7 @@ use super::idempotency;
 use super::list_body;
 use super::problem::Problem;
 use super::request::{self, ForwardOnly, options_of, read_body, refuse_range, without_body};
+use crate::client::RAFT_WRITE;
 use crate::node::{CompletedRead, Consistency, NodeFailure, Query, ReadResult};
 use crate::platform::spawn_blocking;
 use crate::store::command::{KEY_MAX, VALUE_MAX};
@@ -96,6 +97,19 @@ pub(super) async fn delete(State(app): State<App>, request: Request) -> Result<R
     without_body(body).await?;
     let request = idempotency::key_of(&head.headers)?.map(str::to_owned);
     write(&app, &head, Encoded::of(request, StoreOp::Delete { key: &key, condition })).await
+}
+
+/// `POST /v1/kv/{key}`: one of the two writes, in a form that no proxy may repeat.
+///
+/// A browser lets any site send a `POST`, but not with a header of our own. So that header is required.
+pub(super) async fn post(app: State<App>, request: Request) -> Result<Response, Problem> {
+    match request.headers().get(RAFT_WRITE).map(HeaderValue::as_bytes) {
+        Some(b"put") => put(app, request).await,
+        Some(b"delete") => delete(app, request).await,
+        _ => Err(Problem::bad_request(
+            "a POST to a key needs the header Raft-Write: put, or Raft-Write: delete",
+        )),
+    }
 }
 
 /// A write, encoded for the log.

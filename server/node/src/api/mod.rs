@@ -90,7 +90,6 @@ impl std::ops::Deref for App {
 
 pub struct AppState {
     identity: ApiIdentity,
-    proxy_detector: proxied::ProxyDetector,
     served_by: HeaderValue,
     node: NodeHandle,
     peer_auth: PeerAuth,
@@ -159,7 +158,6 @@ impl App {
         let authorities =
             settings.tls.as_ref().map_or_else(Authorities::none, |tls| tls.authorities().clone());
         let tls_url = if settings.tls.is_some() { membership.addresses().url_of(settings.id) } else { None };
-        let advertised = membership.addresses().authority_of(settings.id);
         let http = connections(authorities.clone());
         let coordinator = Coordinator::new(settings, membership.clone(), node.clone());
         App(Arc::new(AppState {
@@ -171,7 +169,6 @@ impl App {
                 chaos: settings.enable_chaos,
                 scheme: if settings.tls.is_some() { "https" } else { "http" },
             },
-            proxy_detector: proxied::ProxyDetector::new(settings, advertised),
             served_by: HeaderValue::try_from(settings.id.to_string())
                 .expect("a node's name is a header's value"),
             node,
@@ -266,7 +263,7 @@ fn router(app: App) -> Router {
     let clients = Router::new()
         .route("/v1/kv", get(kv::list))
         .route("/v1/kv/", get(kv::list))
-        .route(kv::ROUTE_OF_A_KEY, get(kv::get).put(kv::put).delete(kv::delete))
+        .route(kv::ROUTE_OF_A_KEY, get(kv::get).put(kv::put).delete(kv::delete).post(kv::post))
         .route("/v1/members", post(admin::members))
         .route("/v1/backup", get(backup::backup))
         .route("/v1/transfer", post(admin::transfer))
@@ -279,7 +276,6 @@ fn router(app: App) -> Router {
         .route("/v1/watch", get(watch::watch))
         .route("/v1/events", get(events::events))
         .route("/v1/cluster/events", get(cluster::events))
-        .route("/v1/session", post(client_auth::session))
         .route("/v1/status", get(status::status))
         .route("/version", get(status::version))
         .route("/metrics", get(metrics::metrics))

@@ -275,7 +275,7 @@ impl Problem {
         match refusal {
             Refusal::NotLeader { leader: Some(leader) } => match app.url_of(leader) {
                 Some(url) => {
-                    let detail = format!("{leader} is the leader: ask it, or add ?forward=true");
+                    let detail = format!("{leader} is the leader: ask it, or leave out ?forward=false");
                     let mut problem = Problem::not_applied(StatusCode::TEMPORARY_REDIRECT, "not_leader", detail);
                     problem.0.leader = Some(leader);
                     // curl sends a query such as `?prefix=ü` as it is, but a `Location` must be ASCII.
@@ -366,14 +366,15 @@ pub(super) fn completed(app: &App, mut response: Response) -> Response {
     }
 }
 
-/// Makes the outcome unknown if the answer is a problem, because a proxy may have sent the same write before.
+/// Makes the outcome unknown if the answer is a problem, because a proxy or a library may have sent the same write before.
 pub(super) fn with_earlier_attempt(mut response: Response) -> Response {
     let Some(problem) = response.extensions_mut().get_mut::<Problem>() else { return response };
     if problem.0.outcome == Effect::Unknown {
         return response;
     }
     problem.0.outcome = Effect::Unknown;
-    problem.0.detail += ". If a proxy has repeated this write, an earlier attempt may take effect";
+    problem.0.detail +=
+        ". If a proxy or your HTTP client has repeated this write, an earlier attempt may take effect";
     let body = problem.clone().into_response().into_body();
     response.map(|_| body)
 }

@@ -1,4 +1,7 @@
 //! `GET /v1/watch`: changes of keys as they are applied, as server-sent events.
+//!
+//! The id of an event is `INDEX-IDENTITY`, because a new cluster at the same address uses the same indexes for other
+//! changes. It is the index alone while the node knows no identity.
 
 use std::time::Duration;
 
@@ -43,21 +46,21 @@ enum Wanted {
 pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) -> Result<Response, Problem> {
     let WatchOptions { prefix, from } = options_of(&uri)?;
     let last_id = sse::last_event_id(&headers);
-    let last_seen = last_id.and_then(|id| id.parse::<u64>().ok());
-    let from = last_seen.map(|index| index.saturating_add(1)).or(from);
+    let last_seen = last_id.and_then(|id| index_in(id, identity_of(&app)));
+    // It is then unknown which changes the client has missed. A browser still sends the `from` of its first request.
+    let has_foreign_id = last_id.is_some() && last_seen.is_none();
+    let from = if last_id.is_some() { last_seen.map(|index| index.saturating_add(1)) } else { from };
     let permit = app.watchers.clone().try_acquire_owned().map_err(|_| sse::too_many_streams("watchers"))?;
     let watch = |from| app.node.watch(prefix.clone(), from).map_err(|failure| app.problem(failure, &uri));
     let (watcher, first) = match watch(from)? {
         Ok(watcher) => {
             let now = watcher.position();
-            // If the last id is not an index, it is unknown which changes the client has missed.
-            let has_unknown_id = last_id.is_some() && last_seen.is_none();
-            let first = if has_unknown_id {
-                lagged(1, now, now)
+            let first = if has_foreign_id {
+                lagged(&app, 1, now, now)
             } else if from.is_none() && sse::accepts_only_events(&headers) {
-                first_position(now)
+                vec![first_position(&app, now)]
             } else {
-                position_of(&watcher)
+                vec![position_of(&app, &watcher)]
             };
             (watcher, first)
         }
@@ -65,22 +68,44 @@ pub(super) async fn watch(State(app): State<App>, uri: Uri, headers: HeaderMap) 
         // stream itself says that changes are missing, and continues with new ones.
         Err(Compacted { oldest }) if last_seen.is_some() || sse::accepts_only_events(&headers) => {
             let watcher = watch(None)?.map_err(gone)?;
-            let first = lagged(from.unwrap_or(1), oldest, watcher.position());
+            let first = lagged(&app, from.unwrap_or(1), oldest, watcher.position());
             (watcher, first)
         }
         Err(compacted) => return Err(gone(compacted)),
     };
     let wanted = if from.is_some() { Wanted::All } else { Wanted::OnlyNew };
-    let events = stream::once(async { first }).chain(events(app.clone(), watcher, permit, wanted));
+    let events = stream::iter(first).chain(events(app.clone(), watcher, permit, wanted));
     Ok(sse::response_of(events.take_until(Box::pin(app.stopped())), &app.turns))
+}
+
+/// The identity of the cluster without its branch: a cluster that has moved keeps its log.
+fn identity_of(app: &App) -> Option<&str> {
+    app.peer_auth.identity().get().map(String::as_str)
+}
+
+fn event_id(app: &App, index: u64) -> String {
+    match identity_of(app) {
+        Some(identity) => format!("{index}-{identity}"),
+        None => index.to_string(),
+    }
+}
+
+/// The index in the id of an event. Returns `None` if the id is malformed, or names another identity than `own`. A node
+/// that knows no identity yet may well belong to a new cluster, so it accepts only a plain index.
+fn index_in(id: &str, own: Option<&str>) -> Option<u64> {
+    match id.split_once('-') {
+        None => id.parse().ok(),
+        Some((index, identity)) if Some(identity) == own => index.parse().ok(),
+        Some(_) => None,
+    }
 }
 
 /// Tells an `EventSource` that its watch begins with the index `next`. Some of them, such as Firefox's, ignore an `id`
 /// without data. They would reconnect without a position, and miss the changes in between.
-fn first_position(next: u64) -> Event {
+fn first_position(app: &App, next: u64) -> Event {
     let index = next.saturating_sub(1);
     let data = format!(r#"{{"index":{index}}}"#);
-    Event::of(&[("event", "position"), ("data", &data), ("id", &index.to_string())])
+    Event::of(&[("event", "position"), ("data", &data), ("id", &event_id(app, index))])
 }
 
 fn gone(compacted: Compacted) -> Problem {
@@ -105,27 +130,30 @@ fn events(
             Ok(Ok(changes)) if wanted == Wanted::OnlyNew && changes[0].index < watcher.after_backlog() => {
                 let next = watcher.after_backlog();
                 watcher.resume_from(next);
-                vec![lagged(changes[0].index, next, next)]
+                lagged(&app, changes[0].index, next, next)
             }
             Ok(Ok(changes)) => changes
                 .into_iter()
-                .map(|change| Event::of_pieces(app.change_events.pieces_of(change)))
+                .map(|change| {
+                    let id = event_id(&app, change.index).into();
+                    Event::of_pieces(app.change_events.pieces_of(change, id))
+                })
                 .collect(),
             // Silence would look as if nothing had changed. The client can continue at another node.
             Err(_) if watcher.stalled_for() > app.stall_timeout => {
-                return Some((vec![position_of(&watcher)], None));
+                return Some((vec![position_of(&app, &watcher)], None));
             }
             Err(_) if watcher.is_ahead() => match next_index_of_cluster(&app, watcher.position()).await {
                 Some(next) => {
                     watcher.resume_from(next);
-                    vec![lagged(1, next, next)]
+                    lagged(&app, 1, next, next)
                 }
-                None => vec![position_of(&watcher)],
+                None => vec![position_of(&app, &watcher)],
             },
-            Err(_) => vec![position_of(&watcher)],
+            Err(_) => vec![position_of(&app, &watcher)],
             // The client has missed changes. The stream says so, and ends.
             Ok(Err(Compacted { oldest })) => {
-                return Some((vec![lagged(watcher.position(), oldest, oldest)], None));
+                return Some((lagged(&app, watcher.position(), oldest, oldest), None));
             }
         };
         Some((part, Some((app, watcher, permit))))
@@ -152,13 +180,34 @@ async fn next_index_of_cluster(app: &App, wanted: u64) -> Option<u64> {
 }
 
 /// The current position. A client that loses its connection now continues with the first change after it.
-fn position_of(watcher: &Watcher) -> Event {
-    sse::position(watcher.position().saturating_sub(1))
+fn position_of(app: &App, watcher: &Watcher) -> Event {
+    sse::position(event_id(app, watcher.position().saturating_sub(1)))
 }
 
 /// Tells the client that changes from index `from` on are missing, and that this node has only those from `oldest` on.
-/// A client that loses its connection after this event continues with `next`.
-fn lagged(from: u64, oldest: u64, next: u64) -> Event {
+/// A client that loses its connection after these events continues with `next`.
+///
+/// Clients compare the id of `lagged` with `Raft-Index`, so it is a plain index. The whole id follows at once.
+fn lagged(app: &App, from: u64, oldest: u64, next: u64) -> Vec<Event> {
+    let index = next.saturating_sub(1);
     let data = format!(r#"{{"from":{from},"oldest":{oldest}}}"#);
-    Event::of(&[("event", "lagged"), ("data", &data), ("id", &next.saturating_sub(1).to_string())])
+    let lagged = Event::of(&[("event", "lagged"), ("data", &data), ("id", &index.to_string())]);
+    vec![lagged, sse::position(event_id(app, index))]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_id_resumes_only_if_it_names_this_cluster_or_none() {
+        assert_eq!(index_in("7-ab", Some("ab")), Some(7));
+        for own in [Some("ab"), None] {
+            assert_eq!(index_in("7", own), Some(7));
+            for foreign in ["7-cd", "7-", "-7", "x-ab", "7-ab-ab", "ab.3"] {
+                assert_eq!(index_in(foreign, own), None, "{foreign}");
+            }
+        }
+        assert_eq!(index_in("7-ab", None), None);
+    }
 }

@@ -221,7 +221,24 @@ impl Http {
         }
     }
 
+    /// Nodes up to 0.1.10 refuse a write as `POST` with 405, so they get it again as `PUT` or `DELETE`. That is not
+    /// remembered: the next request may reach another node, or this one after its update.
     async fn exchange_unbounded(
+        &self,
+        node: &NodeUrl,
+        request: &ApiRequest,
+        connection: &mut Option<CaptureConnection>,
+    ) -> Result<Reply, NoResponse> {
+        let reply = self.whole_reply(node, request, connection).await?;
+        if reply.status == StatusCode::METHOD_NOT_ALLOWED
+            && let Some(request) = request.before_posting()
+        {
+            return self.whole_reply(node, &request, connection).await;
+        }
+        Ok(reply)
+    }
+
+    async fn whole_reply(
         &self,
         node: &NodeUrl,
         request: &ApiRequest,

@@ -148,7 +148,7 @@ impl ClusterClient {
         value: Bytes,
         condition: &WriteCondition,
     ) -> Result<Option<WriteReceipt>, CallFailure> {
-        let request = condition.on(ApiRequest::write(Method::PUT, path_of(key), value));
+        let request = condition.on(ApiRequest::write(Method::PUT, path_of(key), value).posted());
         self.write(&request, condition).await
     }
 
@@ -161,7 +161,7 @@ impl ClusterClient {
         key: &str,
         condition: &WriteCondition,
     ) -> Result<Option<WriteReceipt>, CallFailure> {
-        let request = condition.on(ApiRequest::write(Method::DELETE, path_of(key), Bytes::new()));
+        let request = condition.on(ApiRequest::write(Method::DELETE, path_of(key), Bytes::new()).posted());
         match self.write(&request, condition).await {
             Err(CallFailure::Refused(problem)) if problem.code == NOT_FOUND => Ok(None),
             result => result,

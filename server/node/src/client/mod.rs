@@ -34,6 +34,7 @@ pub use http::{Http, Reply};
 pub(crate) use http::{NOBODY_THERE, NODE_URL, connections, innermost, is_refused};
 pub(crate) use problem::WAITS_TO_JOIN;
 pub use problem::{ReportedEffect, ReportedProblem};
+pub(crate) use request::RAFT_WRITE;
 pub use request::{ApiRequest, Repeat};
 pub use retry::{CallFailure, REPEAT_SPAN};
 pub use status::{

@@ -10,6 +10,9 @@ use crate::platform;
 /// The characters to percent-encode: all except the unreserved ones of RFC 3986.
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
+/// The header that says which write a `POST` to a key stands for: `put` or `delete`.
+pub(crate) const RAFT_WRITE: &str = "raft-write";
+
 /// A request that any node of the cluster may receive.
 #[derive(Clone, Debug)]
 pub struct ApiRequest {
@@ -61,6 +64,22 @@ impl ApiRequest {
         let headers = vec![("content-type", "application/json".to_owned())];
         let body = Bytes::from(body.to_string());
         ApiRequest { method: Method::POST, path, headers, body, repeat: Repeat::IfNotApplied }
+    }
+
+    /// Turns a `PUT` or a `DELETE` of a key into the same write as a `POST`. No proxy may repeat that, so a node can
+    /// say for certain that it has refused it.
+    pub fn posted(self) -> ApiRequest {
+        let write = if self.method == Method::DELETE { "delete" } else { "put" };
+        ApiRequest { method: Method::POST, ..self }.with(RAFT_WRITE, write)
+    }
+
+    /// The `PUT` or `DELETE` from which [`posted`](Self::posted) has made this request; `None` for any other request.
+    pub(super) fn before_posting(&self) -> Option<ApiRequest> {
+        let at = self.headers.iter().position(|(name, _)| *name == RAFT_WRITE)?;
+        let mut request = self.clone();
+        let (_, write) = request.headers.remove(at);
+        request.method = if write == "delete" { Method::DELETE } else { Method::PUT };
+        Some(request)
     }
 
     /// Whether the request is about keys. Every result of such a request names a log entry in the header `Raft-Index`.

@@ -38,11 +38,15 @@ pub struct NodeArgs {
     /// user]. It protects only the traffic between nodes and does not keep clients out.
     #[arg(long, value_name = "FILE")]
     pub peer_secret_file: Option<String>,
-    /// A file with the token that clients must send, at least 16 visible characters, the same on all nodes [default:
-    /// none: anybody who can reach the port has full access]. A second line may hold a second token, which the node
-    /// accepts too. Without TLS, tokens travel as plain text.
+    /// A file with the token that clients must send, at least 16 visible characters, the same on all nodes [default,
+    /// on a loopback address only: none]. A second line may hold a second token, which the node accepts too. Without
+    /// TLS, tokens travel as plain text.
     #[arg(long, value_name = "FILE")]
     pub client_token_file: Option<String>,
+    /// Start without --client-token-file on any address: anybody who can reach the port has full access. A node that
+    /// has a token still requires it.
+    #[arg(long, value_name = "true|false", num_args = 0..=1, default_missing_value = "true", require_equals = true)]
+    pub allow_anonymous: Option<String>,
     /// Speak only TLS, to clients and peers, with the certificate in this PEM file [default: nothing is encrypted]. It
     /// must hold the host of this node's URL; intermediate certificates follow it. All URLs then begin with https://.
     #[arg(long, value_name = "FILE")]
@@ -110,7 +114,7 @@ pub struct NodeArgs {
 
 impl NodeArgs {
     /// The key of each setting, as in the file, with the value of its flag.
-    pub(super) fn flags(&self) -> [(&'static str, Option<&str>); 26] {
+    pub(super) fn flags(&self) -> [(&'static str, Option<&str>); 27] {
         [
             ("id", self.id.as_deref()),
             ("listen", self.listen.as_deref()),
@@ -120,6 +124,7 @@ impl NodeArgs {
             ("cluster", self.cluster.as_deref()),
             ("peer_secret_file", self.peer_secret_file.as_deref()),
             ("client_token_file", self.client_token_file.as_deref()),
+            ("allow_anonymous", self.allow_anonymous.as_deref()),
             ("tls_cert_file", self.tls_cert_file.as_deref()),
             ("tls_key_file", self.tls_key_file.as_deref()),
             ("tls_ca_file", self.tls_ca_file.as_deref()),

@@ -6,7 +6,6 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use data_encoding::HEXLOWER;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
 use tokio::sync::watch;
@@ -14,9 +13,6 @@ use tokio::sync::watch;
 use super::mistakes::BadValue;
 use super::secret_file;
 use crate::wire::Secret;
-
-/// The message whose HMAC, with the token as the key, is the session.
-const SESSION: &[u8] = b"mini-raft session 1";
 
 /// The tokens in a file: one or two. Clones share them, and see what a reload reads. `Debug` does not show them.
 #[derive(Clone, Debug)]
@@ -130,17 +126,6 @@ impl AcceptedToken {
         self.code(sent).verify_slice(&self.code(self.0.as_bytes()).finalize().into_bytes()).is_ok()
     }
 
-    /// Returns the session, which a browser sends instead of the token. It does not reveal the token, and is the same
-    /// on all nodes with this token.
-    pub(crate) fn session(&self) -> String {
-        HEXLOWER.encode(&self.code(SESSION).finalize().into_bytes())
-    }
-
-    /// Whether a client sent the [`session`](AcceptedToken::session). The comparison takes constant time.
-    pub(crate) fn is_session(&self, sent: &[u8]) -> bool {
-        HEXLOWER.decode(sent).is_ok_and(|code| self.code(SESSION).verify_slice(&code).is_ok())
-    }
-
     fn code(&self, text: &[u8]) -> Hmac<Sha256> {
         let key = Hmac::<Sha256>::new_from_slice(self.0.as_bytes());
         key.expect("HMAC takes keys of any length").chain_update(text)
@@ -161,14 +146,10 @@ mod tests {
     const NEW: &str = "correct-horse-batterx";
 
     #[test]
-    fn only_the_token_and_its_session_are_accepted() {
+    fn only_the_token_is_accepted() {
         let (token, other) = (AcceptedToken(OLD.into()), AcceptedToken(NEW.into()));
         assert!(token.is(OLD.as_bytes()) && !other.is(OLD.as_bytes()));
         assert!(!token.is(b"") && !token.is(b"correct-horse-battery2"));
-        let session = token.session();
-        assert!(token.is_session(session.as_bytes()) && !other.is_session(session.as_bytes()));
-        assert!(!token.is(session.as_bytes()) && !token.is_session(OLD.as_bytes()));
-        assert!(!token.is_session(b""));
     }
 
     #[test]

@@ -133,7 +133,7 @@ fn a_toml_file_gives_settings_as_numbers_lists_and_tables() {
              peer_secret_file = '{}'\nelection_timeout_ms = [200, 400]\nheartbeat_ms = 40\nsnapshot_every = 5_000\n\
              max_connections = 10\nmax_proposals = 20\nmax_watchers = 30\nlease_reads_drift_percent = 5\n\
              enable_chaos = true\nnew_cluster = true\nlog_format = 'json'\nlog_filter = 'warn'\n\
-             inject_disk_faults = 'faults.json'\nquota = '2GiB'\n\
+             inject_disk_faults = 'faults.json'\nquota = '2GiB'\nallow_anonymous = true\n\
              [peers]\nnode-0 = 'http://a:1'\nnode-1 = 'http://b:1'\n",
             text(&secret)
         ),
@@ -278,7 +278,7 @@ fn a_file_that_is_not_there_or_not_toml_is_named() {
 
 #[test]
 fn listening_beyond_loopback_needs_a_secret() {
-    let user = User::new();
+    let user = User::new().with("MINI_RAFT_ALLOW_ANONYMOUS", "true");
     let found = user.mistakes(&node(&["--listen", "0.0.0.0:8001"]));
     assert_eq!(
         found,
@@ -291,6 +291,30 @@ fn listening_beyond_loopback_needs_a_secret() {
     let secret = user.secret("s", 0o600);
     let settings = user.settings(&node(&["--listen", "0.0.0.0:8001", "--peer-secret-file", text(&secret)]));
     assert_eq!(settings.listen.to_string(), "0.0.0.0:8001");
+}
+
+#[test]
+fn listening_beyond_loopback_needs_a_token_unless_the_node_is_opened() {
+    let user = User::new();
+    let secret = user.secret("s", 0o600);
+    let token = user.file("token", "correct-horse-battery");
+    let at = |listen| node(&["--listen", listen, "--peer-secret-file", text(&secret)]);
+    for listen in ["0.0.0.0:8001", "[::]:8001", "10.0.0.1:8001", "[fe80::1]:8001"] {
+        for closed in [at(listen), [at(listen), vec!["--allow-anonymous=false"]].concat()] {
+            let found = user.mistakes(&closed);
+            assert!(found.len() == 1 && found[0].starts_with("--client-token-file"), "{found:?}");
+            assert!(found[0].contains(listen) && found[0].contains("--allow-anonymous"), "{found:?}");
+        }
+        let opened = [at(listen), vec!["--allow-anonymous"]].concat();
+        assert!(user.settings(&opened).client_token.is_none());
+        for flags in [at(listen), opened] {
+            let with_token = [flags, vec!["--client-token-file", text(&token)]].concat();
+            assert!(user.settings(&with_token).client_token.is_some());
+        }
+    }
+    for listen in ["127.0.0.1:8001", "127.0.0.2:8001", "[::1]:8001"] {
+        assert!(user.settings(&at(listen)).client_token.is_none());
+    }
 }
 
 #[test]

@@ -20,6 +20,13 @@ pub(crate) struct Heard {
     pub(crate) data: String,
 }
 
+impl Heard {
+    /// The index in the id of an event of a watch.
+    pub(crate) fn index(&self) -> u64 {
+        self.id.split('-').next().and_then(|index| index.parse().ok()).expect("an index")
+    }
+}
+
 impl Listener {
     /// Opens an event stream of `node-0`. `headers` has further header lines.
     pub(crate) fn open(test: &TestCluster, path: &str, headers: &str) -> Listener {

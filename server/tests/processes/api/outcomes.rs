@@ -1,22 +1,9 @@
 //! An error says `not_applied` only if the request cannot take effect.
 
-use std::io::Write;
-
 use hyper::Method;
 use mini_raft_node::client::{ApiRequest, Reply};
 
-use crate::fixture::{STEADY, TestCluster, code, problem, put_once, raw};
-
-const PUBLIC_NAME: &str = "--public-names=kv";
-const SIGNS_OF_A_PROXY: [(&str, &str); 7] = [
-    ("host", "kv"),
-    ("host", "127.0.0.1"),
-    ("x-forwarded-for", "127.0.0.1"),
-    ("x-forwarded-proto", "https"),
-    ("x-real-ip", "127.0.0.1"),
-    ("forwarded", "for=unknown"),
-    ("via", "1.1 a"),
-];
+use crate::fixture::{STEADY, TestCluster, code, problem, put_once};
 
 #[track_caller]
 fn assert_outcome(reply: &Reply, status: u16, outcome: &str) {
@@ -24,61 +11,73 @@ fn assert_outcome(reply: &Reply, status: u16, outcome: &str) {
     assert_eq!(problem(reply)["outcome"], outcome, "{reply:?}");
 }
 
+fn delete_once(key: &str) -> ApiRequest {
+    ApiRequest::write_once(Method::DELETE, format!("/v1/kv/{key}"), "".into())
+}
+
+/// Nothing in a request shows that it was repeated.
 #[test]
-fn a_node_without_a_leader_does_not_deny_a_write_that_a_proxy_may_have_repeated() {
-    let test = TestCluster::start(3, &[PUBLIC_NAME]);
+fn a_node_without_a_leader_denies_only_a_write_that_nobody_may_repeat() {
+    let test = TestCluster::start(3, &[]);
     test.kill_together(&["node-1", "node-2"]);
     test.until("node-0", "the loss of the leader", |status| status.leader.is_none());
-    for method in [Method::PUT, Method::DELETE] {
-        let write = ApiRequest::write(method, "/v1/kv/k".to_owned(), "".into());
-        assert_outcome(&test.ask("node-0", &write), 503, "not_applied");
-        for (name, value) in SIGNS_OF_A_PROXY {
-            assert_outcome(&test.ask("node-0", &write.clone().with(name, value)), 503, "unknown");
-        }
+    for write in [put_once("k", "v"), delete_once("k"), put_once("k", "v").with("idempotency-key", "once")] {
+        assert_outcome(&test.ask("node-0", &write), 503, "unknown");
+        let posted = write.posted().with("x-forwarded-for", "127.0.0.1");
+        assert_outcome(&test.ask("node-0", &posted), 503, "not_applied");
     }
-    let read = ApiRequest::get("/v1/kv/k".to_owned()).with("host", "kv");
-    assert_outcome(&test.ask("node-0", &read), 503, "not_applied");
-    let malformed = put_once("k?typo", "v").with("host", "kv");
-    assert_outcome(&test.ask("node-0", &malformed), 400, "not_applied");
+    assert_outcome(&test.fetch("node-0", "/v1/kv/k"), 503, "not_applied");
+    assert_outcome(&test.ask("node-0", &put_once("k?typo", "v")), 400, "not_applied");
 }
 
 #[test]
-fn behind_a_proxy_a_failed_condition_is_certain_only_with_an_idempotency_key() {
-    let test = TestCluster::start(3, &[STEADY, PUBLIC_NAME]);
+fn a_refusal_of_the_store_is_certain_only_for_a_post_or_with_an_idempotency_key() {
+    let test = TestCluster::start(3, &[STEADY]);
     test.put("lock", "mine");
     test.leader();
     let create = put_once("lock", "mine").with("if-none-match", "*");
     for id in test.ids() {
-        assert_outcome(&test.ask(&id, &create), 412, "not_applied");
-        let public_host = test.url(&id).authority().replace("127.0.0.1", "kv");
-        assert_outcome(&test.ask(&id, &create.clone().with("host", public_host)), 412, "unknown");
-        for (name, value) in SIGNS_OF_A_PROXY {
-            let proxied = create.clone().with(name, value);
-            assert_outcome(&test.ask(&id, &proxied), 412, "unknown");
-            assert_outcome(&test.ask(&id, &proxied.with("idempotency-key", "once")), 412, "not_applied");
+        for (write, status) in [(create.clone(), 412), (delete_once("none"), 404)] {
+            assert_outcome(&test.ask(&id, &write), status, "unknown");
+            assert_outcome(&test.ask(&id, &write.clone().posted()), status, "not_applied");
+            let keyed = write.with("idempotency-key", format!("request-{status}"));
+            assert_outcome(&test.ask(&id, &keyed), status, "not_applied");
         }
     }
 }
 
-/// A mapped port or a tunnel changes the port too, but never repeats a request.
+/// A client that falls back from one form to the other must not write twice.
 #[test]
-fn another_port_is_a_sign_of_a_proxy_only_with_http_1_0() {
-    let test = TestCluster::start(3, &[STEADY]);
-    test.put("k", "v");
+fn both_forms_of_a_write_are_one_request() {
+    let test = TestCluster::start(1, &[]);
     test.leader();
-    for id in test.ids() {
-        for (version, outcome) in [("1.1", "not_applied"), ("1.0", "unknown")] {
-            let head = "Host: 127.0.0.1:81\r\nConnection: close";
-            let request = format!("DELETE /v1/kv/none?forward=true HTTP/{version}\r\n{head}\r\n\r\n");
-            let mut stream = raw::connect(&test.url(&id));
-            stream.write_all(request.as_bytes()).expect("it is sent");
-            let answer = raw::until_closed(&mut stream);
-            assert!(
-                answer.contains(" 404 ") && answer.contains(&format!(r#""outcome":"{outcome}""#)),
-                "{answer}"
-            );
-        }
+    for (write, status) in [(put_once("k", "v"), 201), (delete_once("k"), 204)] {
+        let write = write.with("idempotency-key", format!("request-{status}"));
+        assert_eq!(test.ask("node-0", &write.clone().posted()).status, status);
+        assert_eq!(test.get("k").is_some(), status == 201);
+        test.put("k", "later");
+        assert_eq!(test.ask("node-0", &write).status, status);
+        assert_eq!(test.get("k").as_deref(), Some("later"));
     }
+}
+
+/// A form cannot send a header. A script of another site must first ask with `OPTIONS` whether it may.
+#[test]
+fn another_site_cannot_post_a_write() {
+    let test = TestCluster::start(1, &[]);
+    test.put("k", "mine");
+    for path in ["/v1/kv/k", "/v1/cluster/node-0/kv/k"] {
+        let post = ApiRequest::write_once(Method::POST, path.to_owned(), "theirs".into());
+        let form = post.clone().with("content-type", "text/plain");
+        assert_outcome(&test.ask("node-0", &form), 400, "not_applied");
+        assert_outcome(&test.ask("node-0", &post.clone().with("raft-write", "patch")), 400, "not_applied");
+        let script = post.with("raft-write", "put").with("origin", "http://elsewhere.example");
+        assert_outcome(&test.ask("node-0", &script), 403, "not_applied");
+        let question = ApiRequest::write_once(Method::OPTIONS, path.to_owned(), "".into());
+        let answer = test.ask("node-0", &question.with("origin", "http://elsewhere.example"));
+        assert!(answer.status == 403 && !answer.headers.contains_key("access-control-allow-origin"));
+    }
+    assert_eq!(test.get("k").as_deref(), Some("mine"));
 }
 
 #[test]

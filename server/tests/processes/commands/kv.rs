@@ -39,7 +39,7 @@ fn a_value_goes_in_from_the_command_line_or_from_standard_input() {
         let output = run_at(&node, args, input);
         assert_eq!((code(&output), stdout(&output).as_str()), (0, "replaced by entry 7\n"), "{args:?}");
         let asked = of_node.asked().pop().expect("it was asked");
-        assert_eq!(asked.what, "PUT /v1/kv/k");
+        assert_eq!(asked.what, "POST /v1/kv/k");
         assert!(asked.headers.contains(&("content-length".to_owned(), sent.to_owned())), "{args:?}");
     }
     let too_long = "x".repeat((1 << 20) + 1);

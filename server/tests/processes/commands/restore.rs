@@ -40,7 +40,7 @@ fn large_values_are_sent_one_after_another() {
     let _restore = mini_raft(&["restore", file.path(), "--url", url.as_str(), "--timeout", "10m"]).launch();
     until("some retries", || node.asked().len() > 6);
     let asked = node.asked();
-    assert!(asked[1..].iter().all(|asked| asked.what == "PUT /v1/kv/a"), "{asked:?}");
+    assert!(asked[1..].iter().all(|asked| asked.what == "POST /v1/kv/a"), "{asked:?}");
 }
 
 /// Of several keys, others may have been written before the refusal.

@@ -84,10 +84,9 @@ fn every_command_works_with_a_cluster_that_speaks_tls() {
         done(&test, line);
     }
     for url in &urls {
-        // One of the nodes leads, and the others forward a request with a body, and redirect one without.
-        let curl = format!(
-            "curl --silent --fail --retry 30 --retry-delay 1 --location --cacert {CA_FILE} {url}/v1/kv/b"
-        );
+        // One of the nodes leads, and the others forward the requests.
+        let curl =
+            format!("curl --silent --fail --retry 30 --retry-delay 1 --cacert {CA_FILE} {url}/v1/kv/b");
         assert_eq!(shell(&test, &format!("{curl} -X PUT -d {url} -o /dev/null && {curl}")), url.as_str());
         assert_eq!(done(&test, &format!("health --url {url}")), "ok\n");
     }
@@ -141,9 +140,6 @@ fn the_mistake_of_a_client_is_explained() {
     let line = format!("get a --url {} --ca-file {CA_FILE}", plain.with_tls());
     assert_refused(&test, &line, "it does not speak TLS; begin its URL with http://");
     assert_refused(&test, &format!("get a --url {url}"), "it answers only clients that show its token");
-    let sign_in =
-        format!("curl -si -X POST --cacert {CA_FILE} --oauth2-bearer $(cat token) {url}/v1/session");
-    assert!(shell(&test, &sign_in).contains("; Secure"));
 
     done(&other, "set a 1");
     done(&other, "stop");

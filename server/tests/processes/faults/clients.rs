@@ -22,9 +22,9 @@ fn is(status: u16, answer: &str) -> bool {
     answer.starts_with(&format!("HTTP/1.1 {status} ")) || answer.starts_with(&format!("HTTP/1.0 {status} "))
 }
 
-/// Many clients cannot send a body a second time, and would repeat a redirected request with an empty one.
+/// Many clients would repeat a redirected request with an empty body. Out of a tunnel, it may reach another cluster.
 #[test]
-fn a_follower_forwards_a_request_with_a_body() {
+fn a_follower_forwards_unless_the_client_asks_for_a_redirect() {
     let test = TestCluster::start(3, &[STEADY]);
     let leader = test.leader();
     let url = test.url(&test.others(&leader.id)[0]);
@@ -40,7 +40,12 @@ fn a_follower_forwards_a_request_with_a_body() {
     let redirected = put("PUT /v1/kv/chunked?forward=false HTTP/1.1");
     assert!(is(307, &redirected), "the client asked for a redirect: {redirected}");
     let read = answer(&url, &["GET /v1/kv/chunked HTTP/1.1", &host], b"");
-    assert!(is(307, &read), "a request without a body can be repeated: {read}");
+    assert!(is(200, &read) && read.ends_with("abcde"), "{read}");
+    assert!(has_protective_headers(&read), "{read}");
+    let delete = "DELETE /v1/kv/chunked HTTP/1.1";
+    let again = answer(&url, &[delete, &host, "Raft-Forwarded-By: node-8"], b"");
+    assert!(is(307, &again), "nothing is forwarded twice: {again}");
+    assert!(is(204, &answer(&url, &[delete, &host], b"")));
 }
 
 #[test]
@@ -52,8 +57,8 @@ fn requests_to_a_public_name_are_never_redirected() {
     test.put("a", "v");
     for host in ["Host: kv_nodes", "Host: raft.example.com"] {
         let origin = "Origin: https://raft.example.com";
-        let by_another_follower = format!("GET /v1/cluster/{}/kv/a HTTP/1.1", followers[1]);
-        for line in ["GET /v1/kv/a HTTP/1.1", &by_another_follower] {
+        let by_another_follower = format!("GET /v1/cluster/{}/kv/a?forward=false HTTP/1.1", followers[1]);
+        for line in ["GET /v1/kv/a?forward=false HTTP/1.1", &by_another_follower] {
             let read = answer(&url, &[line, host, origin], b"");
             assert!(is(200, &read) && read.ends_with('v'), "{line}: {read}");
         }
@@ -64,7 +69,7 @@ fn requests_to_a_public_name_are_never_redirected() {
         );
         assert!(is(200, &list), "{list}");
     }
-    assert!(is(204, &answer(&url, &["DELETE /v1/kv/a HTTP/1.1", "Host: kv_nodes"], b"")));
+    assert!(is(204, &answer(&url, &["DELETE /v1/kv/a?forward=false HTTP/1.1", "Host: kv_nodes"], b"")));
     assert_eq!(test.get("a"), None);
     let other = answer(&url, &["GET /v1/kv/a HTTP/1.1", "Host: other_nodes"], b"");
     assert!(is(403, &other) && other.contains("--public-names"), "{other}");
@@ -154,7 +159,8 @@ fn ask(url: &NodeUrl, line: &str, header: &str) -> String {
 /// Whether the answer has the headers that keep caches and browsers from misusing it. Only files of the page need
 /// others.
 fn has_protective_headers(answer: &str) -> bool {
-    answer.contains(NOSNIFF) && answer.contains("cache-control: no-store\r\n")
+    let headers = [NOSNIFF, "cache-control: no-store\r\n", "cross-origin-resource-policy: same-origin\r\n"];
+    headers.iter().all(|header| answer.contains(header))
 }
 
 /// All endpoints in the description of the API, in the form `GET /v1/status`.
@@ -179,7 +185,7 @@ fn without_the_token_a_client_learns_and_changes_nothing() {
     assert!(endpoints.iter().any(|line| line == "POST /v1/chaos/crash"), "{endpoints:?}");
     for line in &endpoints {
         let expected = if ["GET /livez", "GET /readyz"].contains(&line.as_str()) { 200 } else { 401 };
-        for header in ["X: y", "Authorization: Bearer wrong", "Cookie: mini-raft-session=00"] {
+        for header in ["X: y", "Authorization: Bearer wrong"] {
             let answer = ask(url, line, header);
             assert!(is(expected, &answer), "{line} {header}: {answer}");
             assert!(has_protective_headers(&answer), "{line} {header}: {answer}");
@@ -200,32 +206,24 @@ fn without_the_token_a_client_learns_and_changes_nothing() {
     }
 }
 
-/// A node that forwards a request sends its own token with it. So a session works on all nodes.
 #[test]
-fn with_the_token_or_a_session_all_nodes_serve_a_client() {
+fn with_the_token_all_nodes_serve_a_client_and_set_no_cookie() {
     let test = guarded();
-    let urls = test.local().urls();
     let token = format!("Authorization: Bearer {TOKEN}");
-    let granted = ask(&urls[0], "POST /v1/session", &token);
-    let cookie = granted.split("set-cookie: ").nth(1).and_then(|rest| rest.split(';').next());
-    let cookie = cookie.unwrap_or_else(|| panic!("no cookie: {granted}"));
-    assert!(
-        granted.contains("; Path=/; HttpOnly; SameSite=Strict\r\n") && !cookie.contains(TOKEN),
-        "{granted}"
-    );
-    for header in [token, format!("Cookie: other=1; {cookie}")] {
-        for url in &urls {
-            for line in [
-                "PUT /v1/kv/a?forward=true",
-                "GET /v1/kv/a?forward=true",
-                "GET /v1/cluster/node-0/status",
-                "GET /v1/cluster/node-1/status",
-                "GET /metrics",
-            ] {
-                let answer = ask(url, line, &header);
-                assert!(is(200, &answer) || is(201, &answer), "{line}: {answer}");
-            }
+    for url in &test.local().urls() {
+        for line in [
+            "PUT /v1/kv/a",
+            "GET /v1/kv/a",
+            "GET /v1/cluster/node-0/status",
+            "GET /v1/cluster/node-1/status",
+            "GET /metrics",
+        ] {
+            let answer = ask(url, line, &token);
+            assert!(is(200, &answer) || is(201, &answer), "{line}: {answer}");
         }
+        // A browser would send a cookie to every port of this host.
+        let sign_in = ask(url, "POST /v1/session", &token);
+        assert!(is(404, &sign_in) && !sign_in.contains("set-cookie"), "{sign_in}");
     }
 }
 

@@ -6,6 +6,7 @@ use crate::fixture::{TestCluster, eventually};
 
 const STATEFUL_SET: &str = include_str!("../../../../docs/deploy/statefulset.yaml");
 const COMPOSE: &str = include_str!("../../../../docker-compose.yml");
+const DOCKERFILE: &str = include_str!("../../../../Dockerfile");
 
 /// The value of `MINI_RAFT_PUBLIC_NAMES` in a file, for `node-0` in the namespace `ns`. It may span several lines.
 fn public_names(file: &str) -> String {
@@ -35,7 +36,7 @@ fn service_of_clients() -> &'static str {
 fn assert_no_redirect(test: &TestCluster, hosts: &[String]) {
     test.put("k", "v");
     for host in hosts {
-        let read = ApiRequest::get("/v1/kv/k".to_owned()).with("host", format!("{host}:8000"));
+        let read = ApiRequest::get("/v1/kv/k?forward=false".to_owned()).with("host", format!("{host}:8000"));
         eventually("a forwarded read", || {
             let follower = test.others(&test.leader().id).remove(0);
             let reply = test.try_ask(&follower, &read).ok()?;
@@ -77,6 +78,17 @@ fn pods_redirect_no_client_and_only_those_that_can_serve_are_ready() {
 fn neither_applying_the_file_again_nor_a_drain_takes_the_majority() {
     assert!(!STATEFUL_SET.contains("--replicas"));
     assert_eq!(between(STATEFUL_SET, "maxUnavailable: ", "\n"), "1");
+}
+
+/// All three listen on every address, where a node needs one of the two settings.
+#[test]
+fn pods_have_a_token_and_only_compose_opens_its_nodes() {
+    let sets = |file: &str, name: &str| {
+        file.lines().any(|line| !line.trim_start().starts_with('#') && line.contains(name))
+    };
+    assert!(sets(STATEFUL_SET, "MINI_RAFT_CLIENT_TOKEN_FILE"));
+    assert!(sets(COMPOSE, r#"MINI_RAFT_ALLOW_ANONYMOUS: "true""#));
+    assert!(!sets(STATEFUL_SET, "ANONYMOUS") && !sets(DOCKERFILE, "ANONYMOUS"));
 }
 
 #[test]

@@ -20,7 +20,7 @@ use crate::fixture::{BlockOn, TestCluster, copy_dir, eventually, problem, put_on
 fn fill(test: &TestCluster, id: &str, acknowledged: &mut BTreeMap<String, String>) {
     eventually("a refusal", || {
         let (key, value) = (format!("k{}", acknowledged.len()), large());
-        let reply = test.try_ask(id, &put_once(&key, &value)).ok()?;
+        let reply = test.try_ask(id, &put_once(&key, &value).posted()).ok()?;
         match reply.status.as_u16() {
             // The status is 200 if an earlier attempt with an unknown outcome was done after all.
             200 | 201 => drop(acknowledged.insert(key, value)),

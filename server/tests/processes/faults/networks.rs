@@ -99,7 +99,8 @@ fn plug_in(test: &TestCluster, id: &str) {
         "exec unshare --net sh -ec 'ip link add wire type veth peer name {id} netns {switch}; ip link set lo up; \
          ip addr add {address}/24 dev wire; ip link set wire up; exec \"$@\"' sh \"$@\""
     );
-    let flags = [STEADY, "--new-cluster", "--listen", &format!("{address}:8000"), "--snapshot-every", "300"];
+    let listen = format!("--listen={address}:8000");
+    let flags = [STEADY, "--new-cluster", &listen, "--allow-anonymous", "--snapshot-every", "300"];
     test.spawn_in_shell(id, &script, &flags);
     test.until_logged(id, "listening");
     ip(&["link", "set", id, "master", "switch", "up"]);

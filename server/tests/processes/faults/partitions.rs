@@ -41,11 +41,11 @@ fn a_leader_cut_off_with_a_minority_refuses_and_the_others_go_on() {
     assert!(next.term > leader.term);
     for id in few {
         let refusal = eventually("a refusal of the minority", || {
-            let reply = test.try_ask(id, &put_once("lost", "x")).ok()?;
+            let reply = test.try_ask(id, &put_once("lost", "x").posted()).ok()?;
             (reply.status == 503).then_some(reply)
         });
         assert_eq!(problem(&refusal)["outcome"], "not_applied");
-        // A follower may redirect readers to the old leader until it notices that it hears from nobody.
+        // A follower may forward reads to the old leader until it notices that it hears from nobody.
         eventually("a refused read: there is no majority", || {
             let read = test.try_ask(id, &ApiRequest::get("/v1/kv/any".to_owned())).ok()?;
             assert!(!read.status.is_success(), "no read without a majority: {read:?}");

@@ -184,7 +184,8 @@ fn too_many_writes_at_once_are_refused_with_429() {
         // During the pause the leader does nothing, so the writes that it accepts have to wait.
         let pause = ApiRequest::post("/v1/chaos/pause".to_owned(), &serde_json::json!({ "ms": 300 }));
         assert_eq!(test.ask(&leader, &pause).status, 204);
-        let writes: Vec<_> = (0..40).map(|_| test.ask_in_background(&leader, put_once("k", "v"))).collect();
+        let writes: Vec<_> =
+            (0..40).map(|_| test.ask_in_background(&leader, put_once("k", "v").posted())).collect();
         let replies = writes.into_iter().map(|write| write.block_on().expect("an answer"));
         let refusals: Vec<_> = replies.filter(|reply| reply.status == 429).collect();
         (!refusals.is_empty()).then_some(refusals)

@@ -47,7 +47,7 @@ fn recover(test: &TestCluster, id: &str, flags: &[&str]) {
 fn assert_held(test: &TestCluster, id: &str, cause: &str) {
     test.until(id, cause, |status| status.conflict.as_ref().is_some_and(|it| it.contains(cause)));
     test.until_logged(id, cause);
-    for reply in [test.ask(id, &put_once("k", "v")), test.fetch(id, "/v1/kv/city")] {
+    for reply in [test.ask(id, &put_once("k", "v").posted()), test.fetch(id, "/v1/kv/city")] {
         let problem = problem(&reply);
         assert!(problem["outcome"] == "not_applied" && problem.to_string().contains(cause), "{problem}");
     }

@@ -11,6 +11,7 @@ fn pod(number: usize, peers_or_join: &str) -> String {
     let command = format!(
         "env MINI_RAFT_ID=node-{number} MINI_RAFT_CLUSTER=kubernetes MINI_RAFT_LISTEN=0.0.0.0:8000 \
          MINI_RAFT_DATA=/var/lib/data MINI_RAFT_PEER_SECRET_FILE=peer-secret \
+         MINI_RAFT_CLIENT_TOKEN_FILE=client-token \
          MINI_RAFT_ADVERTISE_URL=http://10.0.0.{}:8000 {peers_or_join} mini-raft node",
         number + 1
     );
@@ -27,7 +28,7 @@ fn pods_that_have_changed_from_peers_to_join_grow_and_replace_a_lost_volume() {
     // The Service may lead to any ready pod, and to the pod itself.
     let join = "MINI_RAFT_JOIN=http://10.0.0.2:8000";
     let mut site = Site::new();
-    site.done(MACHINES[0], "mini-raft secret peer-secret");
+    site.done(MACHINES[0], "mini-raft secret peer-secret && mini-raft secret client-token");
     for (number, machine) in MACHINES.into_iter().enumerate() {
         site.start(machine, &pod(number, peers));
     }

@@ -21,13 +21,6 @@ fn ask(http: &Http, node: &NodeUrl, request: &ApiRequest) -> Reply {
     http.with_new_connections().ask(node, request, TIMEOUT).block_on().expect("an answer")
 }
 
-/// Signs in as a browser does, and returns a request with the cookie.
-fn signed_in(http: &Http, node: &NodeUrl) -> ApiRequest {
-    let reply = ask(http, node, &ApiRequest::post("/v1/session".to_owned(), &serde_json::json!({})));
-    let cookie = reply.headers["set-cookie"].to_str().expect("ASCII").split(';').next().expect("a cookie");
-    ApiRequest::get("/v1/status".to_owned()).with("cookie", cookie)
-}
-
 /// Checks that each node passes a request with this token on to each other node.
 fn assert_all_serve(http: &Http, nodes: &[NodeUrl]) {
     for (node, number) in nodes.iter().flat_map(|node| (0..3).map(move |number| (node, number))) {
@@ -60,7 +53,7 @@ fn a_change_of_the_token_refuses_no_write_and_ends_what_the_old_token_began() {
     let watch = |http| {
         eventually("a stream", || FeedSubscription::watch(http, &nodes[0], "watched", None).block_on().ok())
     };
-    let (old_session, mut old_stream) = (signed_in(&old, &nodes[0]), watch(&old));
+    let mut old_stream = watch(&old);
 
     let [make, accept_both, accept_new] = manual::job("Change the client token");
     site.done(MACHINES[0], &make);
@@ -70,11 +63,9 @@ fn a_change_of_the_token_refuses_no_write_and_ends_what_the_old_token_began() {
         site.nodes.until_logged(machine, "accepts two tokens");
         assert_all_serve(&old, &nodes);
     }
-    let (new_session, mut new_stream) = (signed_in(&new, &nodes[0]), watch(&new));
-    let name_of_cookie = |session: &ApiRequest| session.headers[0].1.split('=').next().map(str::to_owned);
-    assert_ne!(name_of_cookie(&old_session), name_of_cookie(&new_session), "clusters on one host need that");
-    let status_of = |session| ask(&Http::new(), &nodes[0], session).status.as_u16();
-    assert_eq!([status_of(&old_session), status_of(&new_session)], [200, 200]);
+    let mut new_stream = watch(&new);
+    let status_of = |http| ask(http, &nodes[0], &ApiRequest::get("/v1/status".to_owned())).status.as_u16();
+    assert_eq!([status_of(&old), status_of(&new)], [200, 200]);
     old_writer.assert_none_refused();
     old_writer.finish(client(&new));
 
@@ -84,7 +75,7 @@ fn a_change_of_the_token_refuses_no_write_and_ends_what_the_old_token_began() {
         site.nodes.until_logged(machine, "accepts one token");
         assert_all_serve(&new, &nodes);
     }
-    assert_eq!([status_of(&old_session), status_of(&new_session)], [401, 200]);
+    assert_eq!([status_of(&old), status_of(&new)], [401, 200]);
     let refusal = ask(&old, &nodes[0], &ApiRequest::get("/v1/kv/a".to_owned()));
     assert_eq!(refusal.headers["www-authenticate"], r#"Bearer realm="mini-raft", error="invalid_token""#);
     site.done(

@@ -134,6 +134,12 @@ impl Cluster {
         self.done(&format!("{writes} set {key} 1 {url} && {writes} cas {key} 2 --expect 1 {url}"));
         assert_eq!(self.done(&format!("{reads} get {key} {url}")).trim(), "2");
         self.done(&format!("{reads} get large {url} | cmp - large"));
+        // The commands follow a redirect, so only this request is forwarded to the leader.
+        self.done(&format!(
+            "curl --silent --fail --retry 30 --retry-delay 1 --oauth2-bearer $(cat client-token) -X PUT -d 3 \
+             'http://{machine}:8000/v1/kv/{key}?forward=true'"
+        ));
+        assert_eq!(self.done(&format!("{reads} get {key} {url}")).trim(), "3");
         self.done(&format!("{writes} delete {key} {url}"));
         assert_eq!(self.site.run(DESK, &format!("{reads} get {key} {url}")).status.code(), Some(1));
         let [one, other] = [writes, reads].map(|client| -> Value {

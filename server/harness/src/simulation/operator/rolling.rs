@@ -82,7 +82,7 @@ impl Operator {
         while Instant::now() < end {
             join_all(others.iter().map(|other| acknowledges_a_write(*other))).await;
             let applied = self.reference.lock().last_index();
-            let read = HttpRequest::new(Method::GET, "/v1/kv/absent");
+            let read = HttpRequest::new(Method::GET, "/v1/kv/absent").with_option("forward", Some(false));
             let answer = read.exchange(leader as MachineId, ANSWER_TIMEOUT).await.ok();
             if let Some(index) = answer.as_ref().and_then(|answer| header(answer, "raft-index")) {
                 ensure!(

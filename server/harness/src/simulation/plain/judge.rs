@@ -174,9 +174,8 @@ impl Exchange<'_> {
     }
 
     fn redirect(&self) -> anyhow::Result<Meaning> {
-        let HttpRequest { target, body, delivery, .. } = self.sent;
-        let has_body = !body.is_empty() || *delivery != Delivery::Whole;
-        let is_forwarded = target.contains("forward=true") || has_body && !target.contains("forward=false");
+        let target = &self.sent.target;
+        let is_forwarded = !target.contains("forward=false");
         ensure!(self.request.needs_leader() && !is_forwarded, "the node must answer or forward it");
         let location = header(self.answer, "location").unwrap_or_default();
         let leader = location.strip_prefix("http://").and_then(|rest| machine_of(rest.strip_suffix(target)?));
@@ -196,23 +195,26 @@ impl Exchange<'_> {
         let code = problem["code"].as_str().unwrap_or_default();
         ensure!(self.has_cause(status, code), "nothing in this run can cause that");
         match (problem["outcome"].as_str(), self.request) {
+            (Some("not_applied"), _) if self.may_hide_earlier_attempt() => {
+                bail!("a proxy may have repeated it")
+            }
             // For a deliberately wrong request, the refusal is the final answer.
             (Some("not_applied"), Request::Mistake(_)) => Ok(Meaning::Answered),
             (Some("not_applied"), _) => Ok(Meaning::Refused),
             (Some("unknown"), Request::Write(_)) => Ok(Meaning::Unknown),
-            (Some("unknown"), Request::Mistake(_)) if self.may_pass_for_proxied_write() => {
+            (Some("unknown"), Request::Mistake(_)) if self.may_hide_earlier_attempt() => {
                 Ok(Meaning::Answered)
             }
             _ => bail!("its outcome is wrong"),
         }
     }
 
-    /// An operator gives some nodes a public name. They then allow for a proxy, whose earlier attempt at a write may
-    /// have succeeded, unless every node refuses that write.
-    fn may_pass_for_proxied_write(&self) -> bool {
+    /// A proxy may repeat a `PUT` or a `DELETE`. Its earlier attempt may have succeeded, unless every node refuses that
+    /// write.
+    fn may_hide_earlier_attempt(&self) -> bool {
         let is_write = [Method::PUT, Method::DELETE].contains(&self.sent.method);
-        let is_refused_by_all = [400, 405, 413, 414].contains(&self.answer.status().as_u16());
-        self.plan.has_jobs && is_write && !is_refused_by_all
+        let is_refused_by_all = [400, 403, 405, 413, 414].contains(&self.answer.status().as_u16());
+        is_write && !is_refused_by_all
     }
 
     /// Whether the request, or the faults and limits of this run, can explain a refusal with this status and code.

@@ -26,6 +26,8 @@ pub(super) fn all() -> Vec<Mistake> {
         put().with_option("consistency", Some("stale")),
         on_key(Method::DELETE, "").with_header("if-match", "W/7"),
         HttpRequest { method: Method::DELETE, ..put() },
+        HttpRequest { method: Method::DELETE, ..put() }.posted(),
+        HttpRequest { method: Method::POST, ..put() },
         on_key(Method::GET, "").with_header("if-none-match", "\"7"),
         on_key(Method::GET, "?consistency=strong"),
         on_key(Method::GET, "%FF"),
