@@ -48,6 +48,20 @@ impl<R: Rules> Node<R> {
         !self.rules.keeps(Rule::LearnersVoteWhenAsked) && !self.configuration().is_voter(self.config.id)
     }
 
+    /// Returns whether a vote counts although it was given for another log. Without one of these rules, a candidate
+    /// gets votes from its earlier campaigns, and the check of the log would hide the harm that they do.
+    pub(crate) fn broken_counts_votes_for_any_log(&self) -> bool {
+        let rules = [
+            Rule::VotesOfCurrentTerm,
+            Rule::VoteIsDurable,
+            Rule::TermNeverDecreases,
+            Rule::ForgetfulNotCounted,
+            Rule::WriteFailureStops,
+            Rule::WriteMatchedById,
+        ];
+        rules.into_iter().any(|rule| !self.rules.keeps(rule))
+    }
+
     /// Returns whether the log counts as matching at `index` just because it is long enough.
     pub(crate) fn broken_matches_any_term(&self, index: Index) -> bool {
         !self.rules.keeps(Rule::PrevLogChecked) && index <= self.log.last().index

@@ -36,10 +36,7 @@ pub struct Config {
     /// **An incarnation belongs to one disk.** Choose a new one for each empty disk, and store it only there. If another
     /// disk starts with it, an earlier admission can give that disk a vote, and a committed entry can be lost.
     ///
-    /// **Before the replacement starts, the server's former process must have ended.** Also, no message between two
-    /// former disks may reach a replacement. Votes name no incarnation, so a replacement would count a vote that
-    /// another lost disk gave to its own lost disk, and a committed entry could be lost. It is enough to deliver each
-    /// message only to the process for which it was sent.
+    /// **Before the replacement starts, the server's former process must have ended.**
     ///
     /// It must be set until the server's first write is on stable storage. If it stays set, it is ignored once this
     /// incarnation has been admitted. But clear it if you later remove the server: the cluster then forgets the admission.

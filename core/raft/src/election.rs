@@ -81,9 +81,10 @@ impl<R: Rules> Node<R> {
             refusal = self.vote_refusal(from, &request);
         }
         self.note_vote(from, &request, VoteKind::Vote, refusal, out);
-        let reply =
-            Body::RequestVoteReply(VoteReply { campaign_term: term, vote_granted: refusal.is_none() });
-        if refusal.is_some() {
+        let vote_granted = refusal.is_none();
+        let last_log = vote_granted.then_some(request.last_log);
+        let reply = Body::RequestVoteReply(VoteReply { campaign_term: term, vote_granted, last_log });
+        if !vote_granted {
             self.answer(from, reply, out);
             return;
         }
@@ -128,6 +129,13 @@ impl<R: Rules> Node<R> {
 
     /// Counts a vote only in the election for which it was given: a late one says nothing about this term.
     pub(crate) fn handle_vote_reply(&mut self, from: NodeId, reply: VoteReply, out: &mut Output) {
+        // A server that lost its disk may campaign again in a term in which its former disk did. A vote for that disk
+        // is void if the voter has lost its disk too, because the voter can then vote again. The two campaigns differ in
+        // their logs: only the later one has the entry that admitted the new disk.
+        let is_for_another_log = reply.last_log.is_some_and(|last_log| last_log != self.log.last());
+        if is_for_another_log && !self.broken_counts_votes_for_any_log() {
+            return;
+        }
         let current = reply.campaign_term == self.hard_state.current_term;
         let counts = current || !self.rules.keeps(Rule::VotesOfCurrentTerm);
         match &mut self.role {
@@ -235,7 +243,11 @@ impl<R: Rules> Node<R> {
             return;
         }
         self.note_vote(from, &request, VoteKind::PreVote, refusal, out);
-        let reply = VoteReply { campaign_term: request.campaign_term, vote_granted: refusal.is_none() };
+        let reply = VoteReply {
+            campaign_term: request.campaign_term,
+            vote_granted: refusal.is_none(),
+            last_log: None,
+        };
         self.answer(from, Body::PreVoteReply(reply), out);
         if !self.rules.keeps(Rule::PreVoteSetsNoTimer) {
             self.reset_election_timer();

@@ -71,13 +71,18 @@ pub struct RequestVote {
 }
 
 /// The results of RequestVote and PreVote.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct VoteReply {
     /// The `campaign_term` of the request. A granted vote counts for that term only.
     pub campaign_term: Term,
     /// Whether the candidate has the vote.
     pub vote_granted: bool,
+    /// The `last_log` of the request, in a granted vote. The vote counts only for a candidate whose log ends there.
+    /// A pre-vote promises nothing, so it names no log.
+    ///
+    /// A transport may set this to `None` if it delivers each message only to the process for which it was sent. Then
+    /// the field takes no bytes, in JSON or in `postcard`.
+    pub last_log: Option<EntryId>,
 }
 
 /// The arguments of AppendEntries.

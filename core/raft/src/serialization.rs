@@ -1,4 +1,4 @@
-//! Serialization of bytes and entries, for which serde's defaults do not fit.
+//! Serialization of bytes, entries and votes, for which serde's defaults do not fit.
 //!
 //! JSON has bytes as base64; compact formats have them as they are.
 
@@ -83,6 +83,63 @@ pub(crate) mod entries {
                 entries.push(entry);
             }
             Ok(entries.into())
+        }
+    }
+}
+
+/// Serialization of a [`VoteReply`](crate::VoteReply), whose `last_log` takes no bytes if it is `None`.
+mod vote_reply {
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+    use crate::{EntryId, Term, VoteReply};
+
+    #[derive(Serialize, Deserialize)]
+    #[serde(remote = "VoteReply", deny_unknown_fields)]
+    struct Readable {
+        campaign_term: Term,
+        vote_granted: bool,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        last_log: Option<EntryId>,
+    }
+
+    /// A compact format cannot skip a field, so one tag stands for `vote_granted` and for whether a `last_log` follows.
+    /// In `postcard`, the first two tags are the bytes of `false` and `true`.
+    #[derive(Serialize, Deserialize)]
+    enum Answer {
+        Refused,
+        Granted,
+        RefusedFor(EntryId),
+        GrantedFor(EntryId),
+    }
+
+    impl Serialize for VoteReply {
+        fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+            if serializer.is_human_readable() {
+                return Readable::serialize(self, serializer);
+            }
+            let answer = match (self.vote_granted, self.last_log) {
+                (false, None) => Answer::Refused,
+                (true, None) => Answer::Granted,
+                (false, Some(last_log)) => Answer::RefusedFor(last_log),
+                (true, Some(last_log)) => Answer::GrantedFor(last_log),
+            };
+            (self.campaign_term, answer).serialize(serializer)
+        }
+    }
+
+    impl<'de> Deserialize<'de> for VoteReply {
+        fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<VoteReply, D::Error> {
+            if deserializer.is_human_readable() {
+                return Readable::deserialize(deserializer);
+            }
+            let (campaign_term, answer) = <(Term, Answer)>::deserialize(deserializer)?;
+            let (vote_granted, last_log) = match answer {
+                Answer::Refused => (false, None),
+                Answer::Granted => (true, None),
+                Answer::RefusedFor(last_log) => (false, Some(last_log)),
+                Answer::GrantedFor(last_log) => (true, Some(last_log)),
+            };
+            Ok(VoteReply { campaign_term, vote_granted, last_log })
         }
     }
 }

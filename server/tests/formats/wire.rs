@@ -6,7 +6,7 @@ use mini_raft_core::scenario::{Scenario, library};
 use mini_raft_core::sim::event::MessageKind;
 use mini_raft_core::sim::{Event, EventKind, NetworkPayload, World};
 use mini_raft_core::swarm;
-use mini_raft_node::wire::codec::{decode, decode_json, encode, encode_json};
+use mini_raft_node::wire::codec::{as_sent, decode, decode_json, encode, encode_json};
 use mini_raft_tests::short_or_full;
 
 /// So many random runs, with disks lost, members changed and leaders deposed.
@@ -44,8 +44,9 @@ fn carry_all(scenario: &Scenario, carried: &mut BTreeMap<&'static str, u64>) {
         for Event { kind, .. } in events.drain(..) {
             let EventKind::Send { payload, .. } = kind else { continue };
             let NetworkPayload::Peer(message) = &*payload else { continue };
-            assert_eq!(decode(&encode(message)).as_ref(), Ok(message));
-            assert_eq!(decode_json(encode_json(message).as_bytes()).as_ref(), Ok(message));
+            let sent = as_sent(message);
+            assert_eq!(decode(&encode(message)).as_ref(), Ok(&*sent));
+            assert_eq!(decode_json(encode_json(message).as_bytes()).as_ref(), Ok(&*sent));
             *carried.entry(payload.kind().as_str()).or_default() += 1;
         }
         let next_at = world.next_at().unwrap_or(scenario.until);

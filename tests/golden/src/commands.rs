@@ -306,7 +306,8 @@ fn inject(bench: &mut Bench, args: &mut ArgumentConsumer) -> Result<(), ScriptEr
     let (last, prev) = (entry_id("last")?.unwrap_or_default(), entry_id("prev")?.unwrap_or_default());
     let campaign_term = if kind.starts_with("PreVote") { term.next() } else { term };
     let request = RequestVote { campaign_term, last_log: last, leadership_transfer: false };
-    let reply = VoteReply { campaign_term, vote_granted: key(args, "granted")?.unwrap_or(false) };
+    let reply =
+        VoteReply { campaign_term, vote_granted: key(args, "granted")?.unwrap_or(false), last_log: None };
     let body = match kind {
         "RequestVote" => Body::RequestVote(request),
         "PreVote" => Body::PreVote(request),

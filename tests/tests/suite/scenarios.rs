@@ -92,7 +92,7 @@ scenarios! { TEST_SCENARIOS, "tests/scenarios":
     persist_old_round_hides_no_lost_disk,
     member_learner_blocks_no_election,
     prevote_deposed_leader_steps_down,
-    limit_vote_between_lost_disks,
+    persist_vote_between_lost_disks_is_void,
     limit_learner_that_led_blocks_elections,
 }
 

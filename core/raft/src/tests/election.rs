@@ -144,11 +144,29 @@ fn election_vote_is_withheld_from_later_terms_only() {
     assert_eq!(why_refused(3), (None, Term(3)), "its vote of this term is free");
 }
 
+/// A vote names the log for which it was given, and is neither a vote nor a refusal for any other.
+#[test]
+fn election_vote_counts_only_for_its_log() {
+    let after_vote_for = |last_log, without: Option<Rule>| {
+        let mut cluster = Cluster::with(3, |config| config.pre_vote = false, without);
+        cluster.time_out(0);
+        let vote = VoteReply { campaign_term: Term(1), vote_granted: true, last_log };
+        cluster.inject(1, 0, 1, Body::RequestVoteReply(vote));
+        assert_eq!(cluster.node(0).votes_denied().count(), 0);
+        cluster.node(0).role()
+    };
+    let other_log = Some(EntryId::new(1, 1));
+    assert_eq!(after_vote_for(Some(EntryId::ZERO), None), RoleName::Leader);
+    assert_eq!(after_vote_for(None, None), RoleName::Leader);
+    assert_eq!(after_vote_for(other_log, None), RoleName::Candidate);
+    assert_eq!(after_vote_for(other_log, Some(Rule::VotesOfCurrentTerm)), RoleName::Leader);
+}
+
 /// A candidate lists the servers that refused it in this election, but not in an earlier one. Refused pre-votes count
 /// too.
 #[test]
 fn election_refusals_belong_to_their_election() {
-    let no = |term| VoteReply { campaign_term: Term(term), vote_granted: false };
+    let no = |term| VoteReply { campaign_term: Term(term), vote_granted: false, last_log: None };
     let mut cluster = Cluster::with(3, |config| config.pre_vote = false, []);
     cluster.time_out(0);
     cluster.time_out(0);
@@ -229,7 +247,10 @@ fn only_without_check_quorum_a_pre_vote_from_a_later_term_ends_the_trust_in_a_le
                 RequestVote { campaign_term, last_log: EntryId::new(1, 1), leadership_transfer: false };
             cluster.inject(2, voter, senders_term, Body::PreVote(request));
             let reply = cluster.take_messages_to(2).pop().expect("a reply");
-            assert_eq!(reply.body, Body::PreVoteReply(VoteReply { campaign_term, vote_granted: gives_way }));
+            assert_eq!(
+                reply.body,
+                Body::PreVoteReply(VoteReply { campaign_term, vote_granted: gives_way, last_log: None })
+            );
             assert_eq!(reply.term, Term(if gives_way { 2 } else { 1 }));
             assert_eq!(cluster.node(voter).leader().is_none(), gives_way);
         }

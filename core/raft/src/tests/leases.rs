@@ -82,7 +82,7 @@ fn a_voter_keeps_the_lease_over_a_restart_and_a_higher_term() {
                 cluster.crash(voter);
                 cluster.start(voter);
             } else {
-                let late = VoteReply { campaign_term: Term(2), vote_granted: false };
+                let late = VoteReply { campaign_term: Term(2), vote_granted: false, last_log: None };
                 cluster.inject(4, voter, 2, Body::PreVoteReply(late));
             }
         }

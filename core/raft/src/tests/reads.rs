@@ -36,7 +36,7 @@ fn reads_are_refused_without_leadership() {
     assert_eq!(cluster.answers[1], [Answer::ReadRefused { read: ReadId(1), refusal }]);
     cluster.elect(0);
     cluster.step(0, Input::Read(ReadId(2)));
-    let vote = VoteReply { campaign_term: Term(1), vote_granted: false };
+    let vote = VoteReply { campaign_term: Term(1), vote_granted: false, last_log: None };
     cluster.inject(1, 0, 9, Body::RequestVoteReply(vote));
     assert!(cluster.answers[0].contains(&Answer::ReadRefused { read: ReadId(2), refusal }));
 }

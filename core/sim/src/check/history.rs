@@ -201,7 +201,7 @@ impl History {
 
     /// The server tells a candidate that it votes for it.
     pub(super) fn grants(&mut self, node: u32, term: u64, candidate: u32) -> &mut History {
-        let reply = VoteReply { campaign_term: Term(term), vote_granted: true };
+        let reply = VoteReply { campaign_term: Term(term), vote_granted: true, last_log: None };
         self.says(node, candidate, Body::RequestVoteReply(reply))
     }
 

@@ -1,6 +1,8 @@
 //! Encodes messages of the core as bytes, and decodes them.
 
-use mini_raft_protocol::{Body, Message};
+use std::borrow::Cow;
+
+use mini_raft_protocol::{Body, Message, VoteReply};
 use serde::{Deserialize, Serialize};
 
 use super::validity::find_invalid;
@@ -33,7 +35,18 @@ pub fn encode(message: &Message) -> Vec<u8> {
 /// Like [`encode`], but appends the message to `bytes`.
 pub fn encode_onto(mut bytes: Vec<u8>, message: &Message) -> Vec<u8> {
     bytes.push(MESSAGE_VERSION);
-    postcard::to_extend(message, bytes).expect("a message has lists of known length only")
+    postcard::to_extend(&as_sent(message), bytes).expect("a message has lists of known length only")
+}
+
+/// Returns the message without the `last_log` of a vote, which [`MESSAGE_VERSION`] does not have. Nodes do not need it:
+/// a frame is accepted only by the process for which it was signed.
+pub fn as_sent(message: &Message) -> Cow<'_, Message> {
+    let body = match message.body {
+        Body::RequestVoteReply(reply) => Body::RequestVoteReply(VoteReply { last_log: None, ..reply }),
+        Body::PreVoteReply(reply) => Body::PreVoteReply(VoteReply { last_log: None, ..reply }),
+        _ => return Cow::Borrowed(message),
+    };
+    Cow::Owned(Message { body, ..*message })
 }
 
 /// About how many bytes the compact form takes. To allocate them at once is cheaper than to grow the buffer.
@@ -69,7 +82,7 @@ pub fn decode(bytes: &[u8]) -> Result<Message, BadMessage> {
 /// Encodes a message in a form for people: one JSON object, `{"version": 1, "message": {…}}`, with the field names of
 /// the core, which are those of the paper. A node is written as its name, and bytes as base64.
 pub fn encode_json(message: &Message) -> String {
-    serde_json::to_string(&Json { version: MESSAGE_VERSION, message })
+    serde_json::to_string(&Json { version: MESSAGE_VERSION, message: as_sent(message) })
         .expect("a message has no keys but texts")
 }
 

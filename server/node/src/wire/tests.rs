@@ -84,12 +84,13 @@ fn a_frame_for_an_earlier_run_of_its_receiver_is_refused() {
     restarted.open(&signer.message(&message(0, 1)).frame()).expect("of the new session");
 }
 
-/// `Config::lost_disk` requires this: the vote of a former disk could otherwise elect the receiver's replacement. The
+/// The codec omits a vote's `last_log`, so the vote of a former disk could elect the receiver's replacement. The
 /// sender, the session and the counter are all acceptable here, so only the receiver's run tells the frames apart.
 #[test]
 fn a_vote_between_two_former_runs_does_not_reach_a_replacement() {
     let (former_voter, former_candidate) = met();
-    let body = Body::RequestVoteReply(VoteReply { campaign_term: Term(3), vote_granted: true });
+    let body =
+        Body::RequestVoteReply(VoteReply { campaign_term: Term(3), vote_granted: true, last_log: None });
     let vote = Message { body, ..message(0, 1) };
     let frame = former_voter.message(&vote).frame();
     let json = former_voter.message_json(&vote);

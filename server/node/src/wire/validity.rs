@@ -35,6 +35,9 @@ fn check(message: &Message) -> Result<(), String> {
             check_entry("last_log", vote.last_log)
         }
         Body::RequestVoteReply(reply) | Body::PreVoteReply(reply) => {
+            if reply.last_log.is_some() {
+                return Err("a vote has no last_log in this version".to_owned());
+            }
             check_real_term("campaign_term", reply.campaign_term)
         }
         Body::AppendEntries(append) => check_append_entries(message.term, append),

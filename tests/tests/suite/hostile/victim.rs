@@ -58,7 +58,7 @@ impl Victim {
                 self.now = Micros(self.now.0.saturating_add(self.node.config().election_timeout_min.0));
                 self.step(Input::SetElectionDeadline(self.now));
                 self.step(Input::TimerCheck);
-                let granted = VoteReply { campaign_term: Term::ZERO, vote_granted: true };
+                let granted = VoteReply { campaign_term: Term::ZERO, vote_granted: true, last_log: None };
                 for body in [Body::PreVoteReply(granted), Body::RequestVoteReply(granted)] {
                     let message = Message { from: NodeId(1), to: NodeId(0), term: Term::ZERO, body };
                     self.hears(Stimulus::Fitting(Micros::ZERO, message));
@@ -257,8 +257,9 @@ fn vote_request() -> impl Strategy<Value = RequestVote> {
 }
 
 fn vote_reply() -> impl Strategy<Value = VoteReply> {
-    (term(), any::<bool>())
-        .prop_map(|(campaign_term, vote_granted)| VoteReply { campaign_term, vote_granted })
+    (term(), any::<bool>(), proptest::option::of(entry_id())).prop_map(
+        |(campaign_term, vote_granted, last_log)| VoteReply { campaign_term, vote_granted, last_log },
+    )
 }
 
 fn install() -> impl Strategy<Value = Body> {

@@ -262,10 +262,10 @@ impl Builder {
             audit::Message::RequestVote(request) => Body::RequestVote(vote_request(request, term)),
             audit::Message::PreVote(request) => Body::PreVote(vote_request(request, term)),
             audit::Message::RequestVoteReply { granted, .. } => {
-                Body::RequestVoteReply(VoteReply { campaign_term, vote_granted: granted })
+                Body::RequestVoteReply(VoteReply { campaign_term, vote_granted: granted, last_log: None })
             }
             audit::Message::PreVoteReply { granted, .. } => {
-                Body::PreVoteReply(VoteReply { campaign_term, vote_granted: granted })
+                Body::PreVoteReply(VoteReply { campaign_term, vote_granted: granted, last_log: None })
             }
             audit::Message::AppendEntries(append) => Body::AppendEntries(AppendEntries {
                 prev_log: entry_id(append.prev_log),

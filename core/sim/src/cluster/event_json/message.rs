@@ -63,6 +63,8 @@ struct RequestVoteForm {
 struct VoteReplyForm {
     campaign_term: Term,
     vote_granted: bool,
+    #[serde(skip)]
+    last_log: Option<EntryId>,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -211,7 +211,7 @@ fn messages_between_servers_have_the_names_of_the_paper() {
     };
     let vote =
         RequestVote { campaign_term: Term(5), last_log: EntryId::new(3, 9), leadership_transfer: true };
-    let vote_reply = VoteReply { campaign_term: Term(5), vote_granted: true };
+    let vote_reply = VoteReply { campaign_term: Term(5), vote_granted: true, last_log: None };
     let append = AppendEntries {
         prev_log: EntryId::new(3, 9),
         entries: Arc::new([entry(4, 10, Payload::Noop)]),

@@ -141,7 +141,7 @@ mod tests {
     fn a_peer_of_a_term_before_its_vote_is_refused() {
         let asks =
             RequestVote { campaign_term: Term(7), last_log: EntryId::ZERO, leadership_transfer: false };
-        let answers = |vote_granted| VoteReply { campaign_term: Term(7), vote_granted };
+        let answers = |vote_granted| VoteReply { campaign_term: Term(7), vote_granted, last_log: None };
         for body in [Body::RequestVote(asks), Body::RequestVoteReply(answers(true))] {
             let peer_acks = after(&[said(7, body.clone())]);
             assert!(!is_welcome(&peer_acks, 6, (6, 500)), "{body:?}");

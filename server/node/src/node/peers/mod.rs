@@ -484,7 +484,9 @@ mod tests {
             );
             peers.messages_and_lost().1 == before
         };
-        let vote = || Body::RequestVoteReply(VoteReply { campaign_term: Term(1), vote_granted: true });
+        let vote = || {
+            Body::RequestVoteReply(VoteReply { campaign_term: Term(1), vote_granted: true, last_log: None })
+        };
         assert!(!is_queued(vote()) && is_queued(Body::TimeoutNow));
         // A peer that never answers must not keep the node from voting.
         let voted = async {

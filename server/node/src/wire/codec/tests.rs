@@ -30,8 +30,11 @@ fn bodies(term: u64) -> impl Strategy<Value = Body> {
             leadership_transfer,
         })
     };
-    let vote_reply = (1..1u64 << 40, any::<bool>())
-        .prop_map(|(term, vote_granted)| VoteReply { campaign_term: Term(term), vote_granted });
+    let vote_reply = (1..1u64 << 40, any::<bool>()).prop_map(|(term, vote_granted)| VoteReply {
+        campaign_term: Term(term),
+        vote_granted,
+        last_log: None,
+    });
     let incarnation = || proptest::option::of(any::<u64>().prop_map(Incarnation));
     let number = || 0..1u64 << 50;
     let append_reply = (any::<u64>(), incarnation(), outcomes())
@@ -188,6 +191,36 @@ fn golden_bytes_and_golden_json() {
             r#""leader_commit":7,"round":300}}}}"#
         )
     );
+}
+
+/// Returns a vote of node-0 for node-1 in term 3.
+fn vote_for(last_log: Option<EntryId>) -> Message {
+    let vote = VoteReply { campaign_term: Term(3), vote_granted: true, last_log };
+    Message { from: NodeId(0), to: NodeId(1), term: Term(3), body: Body::RequestVoteReply(vote) }
+}
+
+#[test]
+fn a_vote_is_sent_without_its_last_log() {
+    let vote = vote_for(Some(EntryId::new(2, 7)));
+    assert_eq!(encode(&vote), [1, 0, 1, 3, 1, 3, 1]);
+    assert_eq!(decode(&encode(&vote)), Ok(vote_for(None)));
+    assert_eq!(
+        encode_json(&vote),
+        concat!(
+            r#"{"version":1,"message":{"from":"node-0","to":"node-1","term":3,"body":{"request_vote_reply":"#,
+            r#"{"campaign_term":3,"vote_granted":true}}}}"#
+        )
+    );
+}
+
+/// A program that uses the library with a transport of its own needs the field.
+#[test]
+fn a_vote_keeps_its_last_log_outside_this_codec() {
+    let vote = vote_for(Some(EntryId::new(2, 7)));
+    let bytes = postcard::to_extend(&vote, Vec::new()).expect("it can be written");
+    assert_eq!(postcard::from_bytes::<Message>(&bytes).expect("it can be read"), vote);
+    let json = serde_json::to_string(&vote).expect("it can be written");
+    assert_eq!(serde_json::from_str::<Message>(&json).expect("it can be read"), vote);
 }
 
 #[test]

@@ -44,6 +44,8 @@ pub enum Ballot {
     Repeated,
     /// It answers the request of this earlier term.
     Outdated(Term),
+    /// It is a vote for the candidate's lost disk, which campaigned in the same term with another log.
+    ForAnotherLog,
 }
 
 impl ReceiverChecks {
@@ -110,10 +112,15 @@ impl ReceiverChecks {
 impl Ballot {
     /// `campaign_term` is the term that the receiver wants to lead.
     pub(super) fn of(delivery: &Delivery, reply: &VoteReply, campaign_term: Term) -> Ballot {
+        // A leader's log has grown since it asked.
+        let is_for_another_log = delivery.before.role() == RoleName::Candidate
+            && reply.last_log.is_some_and(|last_log| last_log != delivery.before.log().last());
         if delivery.facts.iter().any(|fact| matches!(fact, Fact::VoteCounted { .. })) {
             Ballot::Counted
         } else if reply.campaign_term != campaign_term {
             Ballot::Outdated(reply.campaign_term)
+        } else if is_for_another_log {
+            Ballot::ForAnotherLog
         } else if reply.vote_granted {
             Ballot::Repeated
         } else {

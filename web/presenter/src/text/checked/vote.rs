@@ -88,6 +88,9 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, ends @ (sender, receiver): En
                 Ballot::Counted => String::new(),
                 Ballot::Refused => full_stop(&vote::received(candidate, voter, vote::Answer::NO)),
                 Ballot::Repeated => tr!("{candidate} counts the vote of {voter} only once."),
+                Ballot::ForAnotherLog => {
+                    tr!("{voter} voted for another log, so {candidate} ignores the vote.")
+                }
                 Ballot::Outdated(asked_in) => {
                     tr!(
                         "{voter} answers an old request, for term {asked_in}, so {candidate} ignores the answer."
@@ -144,6 +147,7 @@ pub(super) fn ballot_values(ballot: Ballot, voter: &str) -> String {
         Ballot::Counted => tr!("{voter} says yes."),
         Ballot::Refused => tr!("{voter} says no."),
         Ballot::Repeated => tr!("{voter} is counted already."),
+        Ballot::ForAnotherLog => tr!("{voter} voted for another log."),
         Ballot::Outdated(asked_in) => tr!("{voter} answers an old request, for term {asked_in}."),
     }
 }

@@ -83,7 +83,7 @@ fn peer_fields(message: &Message) -> Vec<(&'static str, String)> {
             }
         }
         Body::RequestVoteReply(reply) | Body::PreVoteReply(reply) => {
-            let VoteReply { campaign_term, vote_granted } = reply;
+            let VoteReply { campaign_term, vote_granted, last_log: _ } = reply;
             fields.push(("vote_granted", vote_granted.to_string()));
             fields.push(("campaign_term", campaign_term.to_string()));
         }
