@@ -122,6 +122,8 @@ pub(super) fn open(
         draft_lock,
         draft: None,
         failed,
+        watch: None,
+        missing: None,
         _lock: None,
     };
     Ok((storage, recovered))
@@ -287,6 +289,9 @@ impl From<WriteError> for FileError {
         let full = std::io::ErrorKind::StorageFull.into();
         match error {
             WriteError::Full { file } => FileError { file, operation: "writing", source: full },
+            WriteError::Missing { file } => {
+                FileError { file, operation: "finding", source: std::io::ErrorKind::NotFound.into() }
+            }
             WriteError::Failed { file, operation, source } => FileError { file, operation, source },
         }
     }

@@ -140,6 +140,13 @@ pub enum WriteError {
         /// The file that could not be written.
         file: PathBuf,
     },
+    /// A file was deleted, emptied or replaced. The write does not count, and the log takes no further one before
+    /// [`Storage::save_again`](super::Storage::save_again).
+    #[error("{} was deleted, emptied or replaced", file.display())]
+    Missing {
+        /// The file or directory.
+        file: PathBuf,
+    },
     /// It is unknown what is on stable storage. The process must end at once and never retry: after a failed sync a
     /// second one may report success for bytes that are lost.
     #[error("{}: {operation} failed: {source}; what is on the disk is unknown, so this process must end", file.display())]

@@ -39,6 +39,10 @@
 //! of the directory, and only a further snapshot replaces them, which needs room itself. So a node that finds no room
 //! gives them up ([`Storage::give_up_fallback`]). The next snapshot makes a new fallback.
 //!
+//! # Deleted files
+//! A running node notices that a segment, `snapshot.json` or `state.json` is gone, and saves its state again from memory
+//! (`missing.rs`).
+//!
 //! # How a torn record is told from damage
 //! A node refuses to start on any damage, with one exception: a power failure may have torn the last record while it
 //! was written. Nobody relied on that record yet, so the next start cuts it off. It counts as torn only if `state.json`
@@ -66,6 +70,7 @@ mod identity;
 mod inspection;
 mod lock;
 mod log_position;
+mod missing;
 mod read_directory;
 mod record;
 mod recovery;
@@ -79,7 +84,7 @@ mod wal;
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError};
 
@@ -105,6 +110,7 @@ use crate::limits::Limits;
 use faults::FaultyFiles;
 use lock::Lock;
 use log_position::{Position, SnapshotName};
+use missing::FileWatch;
 use state::{Hex, StateFile};
 use wal::Wal;
 
@@ -174,6 +180,9 @@ pub struct Storage {
     draft: Option<SnapshotDraft>,
     /// Set when a failed write leaves the content of stable storage unknown. Nothing is written after that.
     failed: Arc<AtomicBool>,
+    /// `None` unless the directory is on the real file system.
+    watch: Option<FileWatch>,
+    missing: Option<PathBuf>,
     _lock: Option<Lock>,
 }
 
@@ -200,6 +209,8 @@ impl Storage {
         };
         let (mut storage, recovered) = Storage::open_in(files, identity, options)?;
         storage._lock = Some(lock);
+        storage.watch = Some(FileWatch::of(dir)?);
+        storage.look_for_missing_file();
         Ok((storage, recovered))
     }
 
@@ -224,6 +235,7 @@ impl Storage {
     /// Makes these writes durable as one record of the log. If they include a snapshot, its file is put in place
     /// first. Afterwards `state.json` is updated if a new segment has begun, or if it lags by too many records.
     fn append(&mut self, writes: &[Write]) -> Result<(), WriteError> {
+        self.refuse_if_missing()?;
         if writes.is_empty() {
             return Ok(());
         }
@@ -258,6 +270,13 @@ impl Storage {
             self.snapshot = self.position.snapshot;
         }
         let is_new_segment = self.state.last_segment != self.wal.last_segment();
+        if is_new_segment
+            && let Some(watch) = &mut self.watch
+            && !watch.has_segment(self.wal.last_segment())
+        {
+            self.look_for_missing_file();
+            self.refuse_if_missing()?;
+        }
         let is_overdue = self.position.record - self.state.record >= BEHIND_MAX;
         if is_new_segment || is_overdue {
             match self.catch_up() {
@@ -305,6 +324,7 @@ impl Storage {
     /// advance. A full disk causes an error here, but no loss.
     pub fn tidy(&mut self) -> Result<(), WriteError> {
         self.unless_failed(|storage| {
+            storage.refuse_if_missing()?;
             if storage.is_behind() {
                 storage.catch_up()?;
             }
@@ -319,6 +339,7 @@ impl Storage {
     /// A crash after any step is harmless, because a start needs none of these files.
     pub fn give_up_fallback(&mut self) -> Result<bool, WriteError> {
         self.unless_failed(|storage| {
+            storage.refuse_if_missing()?;
             let mut has_removed = false;
             if storage.previous != storage.snapshot {
                 if !storage.is_newest_snapshot_whole() {
@@ -354,6 +375,7 @@ impl Storage {
     /// was written for a while. If the log loses acknowledged records afterwards, the next start detects that.
     pub fn save_progress(&mut self) -> Result<(), WriteError> {
         self.unless_failed(|storage| {
+            storage.refuse_if_missing()?;
             let is_current = storage.state.record == storage.position.record
                 && !storage.is_behind()
                 && storage.state.promises == storage.known_acks();
@@ -429,7 +451,7 @@ impl Storage {
     ) -> Result<T, WriteError> {
         let files = self.files.clone();
         let failed = self.failed.clone();
-        unless_failed(&*files, &failed, || work(self))
+        unless_failed(&*files, &failed, || work(self).map_err(|error| self.note_if_missing(error)))
     }
 
     /// Whether the term, the vote or the first segment in `state.json` is out of date. Other changes can wait.

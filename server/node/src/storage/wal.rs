@@ -121,7 +121,30 @@ impl Wal {
         })
     }
 
-    fn first_segment(&self) -> u64 {
+    /// Begins another log at this position. Its first segment leaves out one number after this log's last.
+    pub(super) fn after_gap(&mut self, files: &dyn Files, before: &Position) -> Result<Wal, WriteError> {
+        self.make_spare(files, 0)?;
+        let Spare { mut file, bytes } = self.spare.take().expect("it was just made");
+        let number = self.last_segment() + 2;
+        let header = SegmentHeader { number, disk_id: self.disk_id, bytes, before: before.clone() };
+        let written = write_all_at(&mut *file, &header.encode(), 0).and_then(|()| file.sync());
+        written.map_err(|error| no_spare(files, error))?;
+        rename(files, SPARE, &segment_name(LOG, number)).and_then(|()| sync_dir(files, LOG))?;
+        Ok(Wal {
+            disk_id: self.disk_id,
+            segment_bytes: self.segment_bytes,
+            segments: vec![(number, before.terms.last().index)],
+            file,
+            seed: SegmentHeader::seed_of(self.disk_id, number),
+            offset: FIRST_RECORD as u64,
+            end: bytes,
+            spare: None,
+            spare_waits: false,
+            draft: RecordDraft::default(),
+        })
+    }
+
+    pub(super) fn first_segment(&self) -> u64 {
         self.segments.first().map_or(0, |(number, _)| *number)
     }
 

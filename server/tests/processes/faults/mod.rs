@@ -15,6 +15,7 @@ mod busy;
 mod certificates;
 mod clients;
 mod connections;
+mod deleted_files;
 mod deployment;
 mod directories;
 mod disks;

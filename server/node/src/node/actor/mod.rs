@@ -44,8 +44,8 @@ use std::time::Duration;
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{
-    Answer, Body, Configuration, EntryId, Index, Input, MembershipChange, Node, NodeId, Output, Paper,
-    ProposalId, ReadId, Refusal, RoleName, Term,
+    Answer, Body, Configuration, EntryId, HardState, Index, Input, MembershipChange, Node, NodeId, Output,
+    Paper, Persistent, ProposalId, ReadId, Refusal, RoleName, Term,
 };
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
@@ -184,6 +184,7 @@ impl Actor {
             self.transfer_if_disk_stalls();
             self.ask_silent_followers();
             self.handle_output();
+            self.disk.save_again_if_wanted(|| self.persistent());
             self.note_commit();
             self.answer_ended_transfers();
             self.leadership.publish(self.node.role(), self.node.current_term(), self.leader());
@@ -192,7 +193,7 @@ impl Actor {
             self.recorder.publish();
             if self.may_stop() {
                 self.fail_pending_requests();
-                self.disk.close();
+                self.disk.close(self.persistent());
                 return;
             }
             if !self.pause.is_zero() {
@@ -203,6 +204,20 @@ impl Actor {
 
     pub(super) fn configuration(&self) -> &Configuration {
         self.node.configuration()
+    }
+
+    /// What the disk holds once it has done all writes that the core has asked for.
+    fn persistent(&self) -> Persistent {
+        let node = &self.node;
+        Persistent {
+            hard_state: HardState {
+                current_term: node.current_term(),
+                voted_for: node.voted_for(),
+                forgetful: node.forgets(),
+            },
+            snapshot: node.snapshot().cloned(),
+            entries: node.log().iter_from(node.log().snapshot_id().index.next()).cloned().collect(),
+        }
     }
 
     fn now(&self) -> Micros {

@@ -9,7 +9,7 @@ use std::sync::mpsc::RecvTimeoutError;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use mini_raft_protocol::{NodeId, Write, WriteId};
+use mini_raft_protocol::{NodeId, Persistent, Write, WriteId};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tokio::time::Instant;
 
@@ -32,6 +32,9 @@ const SAVE_PROGRESS_PAUSE_MAX: Duration = Duration::from_secs(30);
 
 /// Delay before a write is retried on a full disk.
 const FULL_DISK_PAUSE: Duration = Duration::from_millis(250);
+
+/// Minimum time between two looks for deleted files. An idle thread looks when it wakes up to save its progress.
+const MISSING_FILES_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A job for the disk thread.
 #[derive(Debug)]
@@ -60,8 +63,10 @@ enum Job {
     Branch(KnownAddresses),
     /// Record the identity of the cluster. The answer says whether there was room.
     Lineage { lineage: Lineage, answer: oneshot::Sender<bool> },
-    /// End the thread, after all earlier jobs.
-    Close,
+    /// Replace missing files with this state, to which all earlier writes lead.
+    SaveAgain(Persistent),
+    /// End the thread, after all earlier jobs. The state is saved only if a file is missing.
+    Close(Persistent),
 }
 
 /// Gives jobs to the disk thread.
@@ -90,6 +95,8 @@ pub(super) struct DiskThreadEnded;
 #[derive(Debug, Default)]
 pub struct DiskGauge {
     full: AtomicBool,
+    /// Set when a file is missing, until the actor has seen it.
+    wants_state: AtomicBool,
     syncs: AtomicU64,
     sync_us: AtomicU64,
 }
@@ -135,6 +142,9 @@ impl DiskHandle {
                 progress_paused_until: Instant::now(),
                 last_save_took: Duration::ZERO,
                 unsaved_addresses: None,
+                looked_at: Instant::now(),
+                has_asked_for_state: false,
+                refused_write: None,
                 done,
             };
             worker.run()
@@ -224,10 +234,18 @@ impl DiskHandle {
         is_saved.await.unwrap_or(false)
     }
 
-    /// Ends the thread when everything is written that there is room for.
-    pub(super) fn close(&self) {
+    /// Gives the thread the node's state if it has asked for that, because a file is missing. All writes that have led
+    /// to this state must have been given to it.
+    pub(super) fn save_again_if_wanted(&self, state: impl FnOnce() -> Persistent) {
+        if self.gauge.wants_state.swap(false, Ordering::Relaxed) {
+            self.send(Job::SaveAgain(state()));
+        }
+    }
+
+    /// Ends the thread when everything is written that there is room for. `state` is the node's last.
+    pub(super) fn close(&self, state: Persistent) {
         self.closed.store(true, Ordering::Release);
-        self.send(Job::Close);
+        self.send(Job::Close(state));
     }
 
     fn send(&self, job: Job) {
@@ -249,6 +267,11 @@ struct DiskWorker<F> {
     last_save_took: Duration,
     /// The addresses for which there was no room yet.
     unsaved_addresses: Option<KnownAddresses>,
+    /// When the storage last looked for missing files.
+    looked_at: Instant,
+    has_asked_for_state: bool,
+    /// The last write that came while a file was missing. It is durable once the state is saved again.
+    refused_write: Option<WriteId>,
     done: F,
 }
 
@@ -269,6 +292,7 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
     async fn work(&mut self) -> Result<(), Closed> {
         let mut group: Vec<Write> = Vec::new();
         while let Some(job) = self.next_job().await {
+            self.watch_files();
             // All writes that wait in a row share one sync. `next` is then the job after them, if there is one.
             let mut next = Some(job);
             while let Some(Job::Write(writes)) = next {
@@ -276,9 +300,8 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                 next = self.queue.ready();
             }
             if let Some(last) = group.last().map(|write| write.id) {
-                self.durably(|storage| storage.write(&group)).await?;
+                self.write(&group, last).await?;
                 group.clear();
-                (self.done)(last);
                 self.progress_unsaved_since.get_or_insert_with(Instant::now);
             }
             match next {
@@ -321,8 +344,65 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                 Some(Job::Lineage { lineage, answer }) => {
                     let _ = answer.send(self.if_there_is_room(|storage| storage.save_lineage(&lineage)));
                 }
-                Some(Job::Close) => return Err(Closed),
+                Some(Job::SaveAgain(state)) => self.save_again(&state).await?,
+                Some(Job::Close(state)) => {
+                    self.storage.look_for_missing_file();
+                    self.ask_for_state_if_missing();
+                    self.save_again(&state).await?;
+                    return Err(Closed);
+                }
             }
+        }
+        Ok(())
+    }
+
+    /// Makes these writes durable, and reports the last one. If a file is missing, both are left to `save_again`.
+    async fn write(&mut self, group: &[Write], last: WriteId) -> Result<(), Closed> {
+        self.durably(|storage| match storage.write(group) {
+            Err(WriteError::Missing { .. }) => Ok(()),
+            result => result,
+        })
+        .await?;
+        if self.storage.missing_file().is_some() {
+            self.refused_write = Some(last);
+        } else {
+            (self.done)(last);
+        }
+        Ok(())
+    }
+
+    fn watch_files(&mut self) {
+        if self.looked_at.elapsed() >= MISSING_FILES_INTERVAL {
+            self.storage.look_for_missing_file();
+            self.looked_at = Instant::now();
+        }
+        self.ask_for_state_if_missing();
+    }
+
+    fn ask_for_state_if_missing(&mut self) {
+        if let Some(file) = self.storage.missing_file()
+            && !self.has_asked_for_state
+        {
+            tracing::error!(
+                "{} was deleted, emptied or replaced. This node acknowledges nothing until it has saved its data from \
+                 memory, so do not kill it now. Keep clean-up jobs and log rotation out of its data directory",
+                file.display()
+            );
+            self.has_asked_for_state = true;
+            self.gauge.wants_state.store(true, Ordering::Relaxed);
+        }
+    }
+
+    /// Saves the state if a file is missing, and then reports the writes that were refused meanwhile.
+    async fn save_again(&mut self, state: &Persistent) -> Result<(), Closed> {
+        if self.storage.missing_file().is_none() {
+            return Ok(());
+        }
+        self.durably(|storage| storage.save_again(state)).await?;
+        tracing::warn!("this node has saved its data again, and has lost nothing");
+        self.has_asked_for_state = false;
+        if let Some(last) = self.refused_write.take() {
+            (self.done)(last);
         }
         Ok(())
     }
@@ -334,6 +414,7 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
     /// retries to save addresses for which the disk had no room.
     async fn next_job(&mut self) -> Option<Job> {
         loop {
+            self.watch_files();
             let wait = match self.progress_unsaved_since {
                 Some(since) => {
                     SAVE_PROGRESS_AFTER_IDLE.min(SAVE_PROGRESS_INTERVAL_MAX.saturating_sub(since.elapsed()))
@@ -368,11 +449,12 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
         }
     }
 
-    /// Does work that can wait, and returns whether it was done. A full disk only postpones it.
+    /// Does work that can wait, and returns whether it was done. A full disk or a missing file only
+    /// postpones it.
     fn if_there_is_room(&mut self, work: impl FnOnce(&mut Storage) -> Result<(), WriteError>) -> bool {
         match work(&mut self.storage) {
             Ok(()) => true,
-            Err(WriteError::Full { .. }) => false,
+            Err(WriteError::Full { .. } | WriteError::Missing { .. }) => false,
             Err(error) => give_up(&error),
         }
     }
@@ -386,7 +468,7 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                 );
                 true
             }
-            Ok(false) | Err(WriteError::Full { .. }) => false,
+            Ok(false) | Err(WriteError::Full { .. } | WriteError::Missing { .. }) => false,
             Err(error) => give_up(&error),
         }
     }
@@ -424,6 +506,9 @@ impl<F: Fn(WriteId) + Send> DiskWorker<F> {
                     // Nothing tells when there is room on a disk.
                     pause_thread(FULL_DISK_PAUSE).await;
                 }
+                // A file was deleted while this write used it.
+                Err(WriteError::Missing { .. }) if self.closed.load(Ordering::Acquire) => return Err(Closed),
+                Err(WriteError::Missing { .. }) => pause_thread(FULL_DISK_PAUSE).await,
                 Err(error) => give_up(&error),
             }
         }

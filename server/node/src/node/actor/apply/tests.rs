@@ -30,7 +30,7 @@ async fn a_write_that_a_snapshot_overtakes_has_an_unknown_outcome() {
     let (mut actor, disk_thread) = new_actor(&settings(dir.path(), &ports)).await;
     step(&mut actor, Input::SetElectionDeadline(Micros::ZERO));
     step(&mut actor, Input::TimerCheck);
-    let vote = VoteReply { campaign_term: Term(1), vote_granted: true };
+    let vote = VoteReply { campaign_term: Term(1), vote_granted: true, last_log: None };
     step(&mut actor, from_peer(Term(1), Body::RequestVoteReply(vote)));
 
     // The store applies nothing during a pause, so it falls behind the core.
@@ -51,7 +51,7 @@ async fn a_write_that_a_snapshot_overtakes_has_an_unknown_outcome() {
         round: 0,
     };
     step(&mut actor, from_peer(Term(2), Body::InstallSnapshot(snapshot)));
-    actor.disk.close();
+    actor.disk.close(actor.persistent());
     disk_thread.ended().await;
     assert_eq!(answer.try_recv().expect("an answer").err(), Some(Rejection::Unknown));
 }
