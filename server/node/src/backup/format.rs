@@ -1,10 +1,13 @@
 //! The bytes of a backup, as `docs/formats.md` describes them. Neither direction holds more than a few keys in memory.
 //!
 //! ```text
-//! "mini-raft backup 1\n" | head | keys … | requests … | SHA-256 of all that
+//! "mini-raft backup 2\n" | head | keys … | requests … | SHA-256 of all that
 //! ```
 //! The head, each key and each request is one record: its length in four bytes, then its fields in postcard.
 //! A backup has nothing about the members of its cluster, and no ETags of keys: a recovery takes over neither.
+//!
+//! Format 1 lacks the last field of the head, the cluster's identity. A node sends that format, which clients of every
+//! release read, and the client makes format 2 of it.
 
 use std::io::{self, BufRead};
 use std::sync::Arc;
@@ -15,8 +18,9 @@ use sha2::{Digest, Sha256};
 use crate::store::command::{KEY_MAX, VALUE_MAX, as_bytes};
 use crate::store::{SavedRequest, Store};
 
-/// The first line of a backup, and its beginning in all versions.
-const FIRST_LINE: &[u8] = b"mini-raft backup 1\n";
+/// The first line of a backup in each format, and its beginning in all versions.
+const FIRST_LINE_1: &[u8] = b"mini-raft backup 1\n";
+const FIRST_LINE_2: &[u8] = b"mini-raft backup 2\n";
 const MAGIC: &[u8] = b"mini-raft backup ";
 const LENGTH_BYTES: usize = 4;
 const CHECKSUM_BYTES: usize = 32;
@@ -37,6 +41,9 @@ pub struct BackupHead {
     pub keys: u64,
     /// The number of remembered requests.
     pub requests: u64,
+    /// The identity of the cluster, without a branch. `None` in format 1, and if the cluster had none yet.
+    #[serde(skip)]
+    pub identity: Option<String>,
 }
 
 /// Why bytes are not a whole backup.
@@ -47,7 +54,7 @@ pub enum BadBackup {
     NotABackup,
     /// They have another version of the format.
     #[error(
-        "its first line names another format than backup 1: a later mini-raft wrote it, or it is damaged"
+        "its first line names another format than backup 1 or 2: a later mini-raft wrote it, or it is damaged"
     )]
     Version,
     /// They end too early.
@@ -99,7 +106,7 @@ pub(crate) struct SavedKey<'a> {
     pub(super) value: &'a [u8],
 }
 
-/// The backup of a store, in parts of a few megabytes at most.
+/// The backup of a store in format 1, in parts of a few megabytes at most.
 #[derive(Debug)]
 pub(crate) struct Encoder {
     store: Store,
@@ -125,6 +132,7 @@ impl Encoder {
             time_ms: store.time_ms(),
             keys: store.len() as u64,
             requests: store.requests_len() as u64,
+            identity: None,
         };
         Encoder { store, next: NextPart::Head(head), hash: Sha256::new() }
     }
@@ -138,7 +146,7 @@ impl Iterator for Encoder {
         let mut part = Vec::new();
         self.next = match &self.next {
             NextPart::Head(head) => {
-                part.extend_from_slice(FIRST_LINE);
+                part.extend_from_slice(FIRST_LINE_1);
                 append(&mut part, head);
                 NextPart::Keys { after: None }
             }
@@ -173,6 +181,49 @@ impl Iterator for Encoder {
     }
 }
 
+/// Checks a backup that comes in pieces, and returns it in format 2, with the identity of its cluster.
+#[derive(Debug)]
+pub(crate) struct Converter {
+    identity: Option<String>,
+    decoder: Decoder,
+    hash: Sha256,
+}
+
+impl Converter {
+    pub(crate) fn new(identity: Option<String>) -> Converter {
+        Converter { identity, decoder: Decoder::default(), hash: Sha256::new() }
+    }
+
+    /// Reads the next bytes, and returns the records that they complete.
+    pub(crate) fn push(&mut self, bytes: &[u8]) -> Result<Vec<u8>, BadBackup> {
+        let mut part = Vec::new();
+        self.decoder.push(bytes, |record| {
+            match record {
+                Record::Head(head) => {
+                    part.extend_from_slice(FIRST_LINE_2);
+                    append(&mut part, &(head, &self.identity));
+                }
+                Record::Key(key) => append(&mut part, &key),
+                Record::Request(request) => append(&mut part, &request),
+            }
+            true
+        })?;
+        self.hash.update(&part);
+        Ok(part)
+    }
+
+    /// See [`Decoder::progress`].
+    pub(crate) fn progress(&self) -> Option<(u64, u64)> {
+        self.decoder.progress()
+    }
+
+    /// Checks that the backup has come whole. Returns its head, and the checksum with which format 2 ends.
+    pub(crate) fn finish(self) -> Result<(BackupHead, [u8; CHECKSUM_BYTES]), BadBackup> {
+        let head = BackupHead { identity: self.identity, ..self.decoder.finish()? };
+        Ok((head, self.hash.finalize().into()))
+    }
+}
+
 fn append(part: &mut Vec<u8>, record: &impl Serialize) {
     let start = part.len();
     part.extend_from_slice(&[0; LENGTH_BYTES]);
@@ -190,6 +241,7 @@ pub(crate) struct Decoder {
     pending: Vec<u8>,
     /// The number of bytes before those.
     offset: u64,
+    is_format_2: bool,
     head: Option<BackupHead>,
     /// The number of keys and requests that were read.
     records: u64,
@@ -244,6 +296,7 @@ impl Decoder {
         take: &mut impl FnMut(Record<'_>) -> bool,
     ) -> Result<Option<usize>, BadBackup> {
         if self.offset == 0 {
+            self.is_format_2 = bytes.starts_with(FIRST_LINE_2);
             return read_first_line(bytes);
         }
         let damaged = BadBackup::Damaged(self.offset);
@@ -259,7 +312,11 @@ impl Decoder {
         let Some(fields) = rest.get(..length) else { return Ok(None) };
         let record = match self.head.as_ref().map(|head| head.keys) {
             None => {
-                self.head = parse(fields);
+                self.head = if self.is_format_2 {
+                    parse(fields).map(|(head, identity)| BackupHead { identity, ..head })
+                } else {
+                    parse(fields)
+                };
                 self.head.as_ref().map(Record::Head)
             }
             Some(keys) => {
@@ -277,9 +334,10 @@ impl Decoder {
 
 /// Checks the line with which a backup begins, and returns its length; `None` if more bytes are needed.
 fn read_first_line(bytes: &[u8]) -> Result<Option<usize>, BadBackup> {
-    if bytes.starts_with(FIRST_LINE) {
-        Ok(Some(FIRST_LINE.len()))
-    } else if FIRST_LINE.starts_with(bytes) {
+    let lines = [FIRST_LINE_1, FIRST_LINE_2];
+    if let Some(line) = lines.iter().find(|line| bytes.starts_with(line)) {
+        Ok(Some(line.len()))
+    } else if lines.iter().any(|line| line.starts_with(bytes)) {
         Ok(None)
     } else if is_backup(bytes) {
         Err(BadBackup::Version)

@@ -8,6 +8,7 @@ use mini_raft_protocol::{
     Configuration, Entry, EntryId, HardState, Incarnation, Index, NodeId, Payload, Term, Write, WriteId,
 };
 
+use super::format::Decoder;
 use super::recovery::beginning;
 use super::*;
 use crate::storage::{
@@ -21,6 +22,9 @@ use crate::store::{
 
 /// A backup of [`sample`] in format 1. Every later version must read it.
 const BACKUP_1: &[u8] = include_bytes!("../../../../tests/data/backup-1.bin");
+/// The same in format 2, with [`IDENTITY`].
+const BACKUP_2: &[u8] = include_bytes!("../../../../tests/data/backup-2.bin");
+const IDENTITY: &str = "0123456789abcdef";
 const NODE: NodeId = NodeId(1);
 
 fn put(key: &str, value: &[u8], request: Option<&str>) -> Vec<u8> {
@@ -70,17 +74,37 @@ fn a_backup_of_format_1_opens_with_its_keys_and_requests() {
 }
 
 #[test]
+fn a_backup_of_format_2_has_the_same_store_and_the_identity() {
+    for size in 1..=BACKUP_1.len() {
+        let mut converter = Converter::new(Some(IDENTITY.to_owned()));
+        let mut converted = Vec::new();
+        for piece in BACKUP_1.chunks(size) {
+            converted.extend(converter.push(piece).expect("a backup"));
+        }
+        let (head, checksum) = converter.finish().expect("a backup");
+        converted.extend(checksum);
+        assert_eq!(converted, BACKUP_2, "{size}");
+        assert_eq!(check(BACKUP_2).expect("it is in memory"), Ok(head));
+    }
+    let recovery = Recovery::of_backup(BACKUP_2).expect("a backup");
+    assert_eq!(recovery.source.identity.as_deref(), Some(IDENTITY));
+    assert_eq!(backup_of(recovery.store), BACKUP_1);
+}
+
+#[test]
 fn every_changed_byte_and_every_cut_is_refused() {
     let is_refused = |bytes: &[u8]| matches!(Recovery::of_backup(bytes), Err(RecoveryError::Backup(_)));
-    for offset in 0..BACKUP_1.len() {
-        for change in [1, 2, 4, 8, 16, 32, 64, 128, 255] {
-            let mut changed = BACKUP_1.to_vec();
-            changed[offset] ^= change;
-            assert!(is_refused(&changed), "byte {offset}, changed by {change}");
+    for backup in [BACKUP_1, BACKUP_2] {
+        for offset in 0..backup.len() {
+            for change in [1, 2, 3, 4, 8, 16, 32, 64, 128, 255] {
+                let mut changed = backup.to_vec();
+                changed[offset] ^= change;
+                assert!(is_refused(&changed), "byte {offset}, changed by {change}");
+            }
+            assert!(is_refused(&backup[..offset]), "{offset} bytes");
         }
-        assert!(is_refused(&BACKUP_1[..offset]), "{offset} bytes");
+        assert!(is_refused(&[backup, b"\n"].concat()));
     }
-    assert!(is_refused(&[BACKUP_1, b"\n"].concat()));
 }
 
 #[test]

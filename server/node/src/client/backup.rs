@@ -12,8 +12,8 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::http::{Reply, innermost};
 use super::wait::Wait;
-use super::{ApiRequest, CallFailure, ClusterClient, NodeUrl, ReportedProblem};
-use crate::backup::{BackupHead, Decoder};
+use super::{ApiRequest, CallFailure, ClusterClient, NodeStatus, NodeUrl, ReportedProblem};
+use crate::backup::{BackupHead, Converter};
 
 /// Delay before a request that was refused for the moment is sent again.
 const PAUSE: Duration = Duration::from_millis(150);
@@ -50,7 +50,7 @@ impl ClusterClient {
     ) -> Result<BackupHead, BackupFailure> {
         let (node, mut body) = self.begin_backup().await?;
         let broken = |why: String| CallFailure::Unavailable(format!("the backup from {node} failed: {why}"));
-        let mut decoder = Decoder::default();
+        let mut converter = Converter::new(self.identity_at(&node).await);
         let awaited = || format!("waiting for the rest of the backup from {node}");
         loop {
             let next = pin!(timeout(self.timeout, body.frame()));
@@ -62,13 +62,23 @@ impl ClusterClient {
             let frame =
                 frame.map_err(|error| broken(format!("the connection broke: {}", innermost(&error))))?;
             let Ok(bytes) = frame.into_data() else { continue };
-            decoder.push(&bytes, |_| true).map_err(|bad| broken(bad.to_string()))?;
-            out.write_all(&bytes)?;
-            if let Some((done, total)) = decoder.progress() {
+            out.write_all(&converter.push(&bytes).map_err(|bad| broken(bad.to_string()))?)?;
+            if let Some((done, total)) = converter.progress() {
                 progress(done, total);
             }
         }
-        Ok(decoder.finish().map_err(|bad| broken(bad.to_string()))?)
+        let (head, checksum) = converter.finish().map_err(|bad| broken(bad.to_string()))?;
+        out.write_all(&checksum)?;
+        Ok(head)
+    }
+
+    /// The identity of this node's cluster, without its branch. `None` if it has none yet, or if the node sends no
+    /// status: a backup without an identity is better than no backup.
+    async fn identity_at(&self, node: &NodeUrl) -> Option<String> {
+        let request = ApiRequest::get("/v1/status".to_owned());
+        let reply = self.http.ask(node, &request, self.timeout).await.ok()?;
+        let status: NodeStatus = serde_json::from_slice(&reply.body).ok()?;
+        status.identity?.split('.').next().map(str::to_owned)
     }
 
     /// Asks until a node begins to send a backup.

@@ -25,8 +25,8 @@ pub(super) fn keep_unless_superseded(file: &Path, new: &BackupHead) -> anyhow::R
         Err(bad) => bad.to_string(),
         Ok(earlier) if can_follow(new, &earlier) => return Ok(()),
         Ok(earlier) => format!(
-            "it has {}. The new one has {}, and is not a later state of the same cluster. Check whether the cluster has \
-             lost its data, or is the wrong one",
+            "it has {}. The new one has {}, and may not be a later state of the same cluster. Check whether the cluster \
+             has lost its data, or is the wrong one",
             describe(&earlier),
             describe(new)
         ),
@@ -37,15 +37,22 @@ pub(super) fn keep_unless_superseded(file: &Path, new: &BackupHead) -> anyhow::R
     Ok(())
 }
 
-/// In one cluster, neither the index nor the time goes back, and the same index has the same state.
+/// A cluster keeps its identity once it has one. Neither its index nor its time goes back, and the same index has the
+/// same state.
 fn can_follow(new: &BackupHead, earlier: &BackupHead) -> bool {
+    if earlier.identity.is_some() && earlier.identity != new.identity {
+        return false;
+    }
+    let is_same = *new == BackupHead { identity: new.identity.clone(), ..earlier.clone() };
     let is_later = new.index > earlier.index && new.time_ms >= earlier.time_ms;
-    new == earlier || (new.cluster == earlier.cluster && is_later)
+    is_same || (new.cluster == earlier.cluster && is_later)
 }
 
 fn describe(head: &BackupHead) -> String {
     let keys = counted(head.keys, "key", "keys");
-    format!("{keys} of cluster {} as of entry {}", harmless(&head.cluster), thousands(head.index))
+    let identity = harmless(head.identity.as_deref().unwrap_or("unknown"));
+    let cluster = harmless(&head.cluster);
+    format!("{keys} of cluster {cluster} (identity {identity}) as of entry {}", thousands(head.index))
 }
 
 /// Gives the file the first free name `FILE.kept-N`.
@@ -65,7 +72,22 @@ mod tests {
     use super::*;
 
     fn head(cluster: &str, index: u64, time_ms: u64) -> BackupHead {
-        BackupHead { cluster: cluster.to_owned(), index, time_ms, keys: 1, requests: 0 }
+        BackupHead { cluster: cluster.to_owned(), index, time_ms, keys: 1, requests: 0, identity: None }
+    }
+
+    #[test]
+    fn a_backup_with_an_identity_is_superseded_only_by_one_that_shares_it() {
+        let of = |identity: Option<&str>, index| BackupHead {
+            identity: identity.map(str::to_owned),
+            ..head("a", index, 100)
+        };
+        for index in [5, 6] {
+            assert!(can_follow(&of(Some("x"), index), &of(Some("x"), 5)));
+            assert!(can_follow(&of(Some("x"), index), &of(None, 5)));
+            assert!(!can_follow(&of(Some("y"), index), &of(Some("x"), 5)));
+            assert!(!can_follow(&of(None, index), &of(Some("x"), 5)));
+        }
+        assert!(!can_follow(&of(Some("x"), 4), &of(Some("x"), 5)));
     }
 
     #[test]

@@ -75,6 +75,28 @@ fn a_backup_that_is_ahead_of_the_cluster_or_damaged_is_kept() {
 }
 
 #[test]
+fn the_backup_of_a_cluster_that_began_again_and_is_ahead_keeps_the_earlier_one() {
+    let test = TestCluster::start(1, &[]);
+    let url = test.url("node-0");
+    let back_up = || test.done(&["backup", "kv", "--url", url.as_str()]);
+    test.put("precious", "only copy");
+    back_up();
+    let earlier = fs::read(test.path("kv")).expect("a file");
+    let saved = Recovery::of_backup(&earlier[..]).expect("a backup").source;
+    assert!(saved.identity.is_some() && saved.identity == test.status("node-0").identity, "{saved:?}");
+
+    test.kill("node-0");
+    test.wipe("node-0");
+    test.spawn("node-0");
+    for _night in 0..2 {
+        test.put_many("key", 10);
+        back_up();
+    }
+    assert_eq!(fs::read(test.path("kv.kept-1")).expect("a file"), earlier);
+    assert!(!test.path("kv.kept-2").exists());
+}
+
+#[test]
 fn inspect_describes_a_whole_backup_and_fails_for_any_other_file() {
     let test = TestCluster::start(1, &[]);
     test.put("city", "Oslo");
