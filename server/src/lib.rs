@@ -88,7 +88,9 @@ pub fn run() -> ExitCode {
     let matches = program.try_get_matches();
     let cli = match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => cli,
-        Err(error) => return ExitCode::from(error_output::tell_of_command_line(&audit::with_tip(error))),
+        Err(error) => {
+            return error_output::tell_of_command_line(&Cli::command(), &audit::with_tip(error)).into();
+        }
     };
     // A node warns in the format of its log.
     if !matches!(cli.command, Subcommands::Node(_)) {

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use clap::Parser;
+use clap::{CommandFactory, Parser};
 use mini_raft_audit_cli::{Args, AuditCommand};
 use mini_raft_cli::{error_output, exit};
 
@@ -19,6 +19,6 @@ struct Cli {
 fn main() -> ExitCode {
     match Cli::try_parse() {
         Ok(cli) => exit::finish(COMMAND.run(&cli.args), exit::code_of),
-        Err(error) => error_output::tell_of_command_line(&COMMAND.with_tip(error)).into(),
+        Err(error) => error_output::tell_of_command_line(&Cli::command(), &COMMAND.with_tip(error)).into(),
     }
 }

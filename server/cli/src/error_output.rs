@@ -9,6 +9,9 @@ use crate::exit;
 use crate::pipe;
 use crate::text::{harmless_lines, json_line};
 
+/// The name of the argument with which a command takes a key.
+const KEY: &str = "key";
+
 /// The flags of this command whose values come from the environment.
 static VARIABLES: OnceLock<Vec<Variable>> = OnceLock::new();
 
@@ -90,11 +93,11 @@ pub fn tell(error: &str, code: u8) {
 
 /// Prints an error in the command line itself, and returns the exit code. Prints help and the version as they are: clap
 /// returns these as errors, too.
-pub fn tell_of_command_line(error: &clap::Error) -> u8 {
+pub fn tell_of_command_line(program: &clap::Command, error: &clap::Error) -> u8 {
     if !error.use_stderr() {
-        if let Some(word) = mistaken_for_help(std::env::args_os().skip(1)) {
-            let tip = format!("tip: to pass it as a value, use '-- {word}'");
-            tell(&format!("unexpected argument '{word}' found\n\n  {tip}"), exit::BAD_INPUT);
+        let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
+        if let Some(complaint) = mistaken_for_help(program, &arguments) {
+            tell(&complaint, exit::BAD_INPUT);
             return exit::BAD_INPUT;
         }
         let _ = error.print();
@@ -113,15 +116,39 @@ pub fn tell_of_command_line(error: &clap::Error) -> u8 {
     exit::BAD_INPUT
 }
 
-/// The argument that has made clap print the help or the version, although nobody asked for it. Clap reads `-hello` as
-/// `-h -e -l -l -o`, and stops at the first flag. The command would then do nothing, and report success.
-fn mistaken_for_help(arguments: impl Iterator<Item = OsString>) -> Option<String> {
-    let own = arguments.take_while(|argument| argument != "--");
+/// Returns a complaint if clap wants to print the help or the version, although the user may have meant something else.
+/// The command would then do nothing, and report success.
+///
+/// Clap reads `-hello` as `-h -e -l -l -o`, and stops at the first flag. And beside a key, even `-h` may be a value.
+fn mistaken_for_help(program: &clap::Command, arguments: &[OsString]) -> Option<String> {
+    let own = arguments.iter().take_while(|argument| *argument != "--");
     let own: Vec<String> = own.map(|argument| argument.to_string_lossy().into_owned()).collect();
-    if own.iter().any(|argument| ["-h", "--help", "-V", "--version"].contains(&argument.as_str())) {
-        return None;
+    let command = program.find_subcommand(own.first()?);
+    let key_command = command.filter(|command| command.get_positionals().any(|it| it.get_id() == KEY));
+    let flag = own.iter().find(|argument| ["-h", "--help", "-V", "--version"].contains(&argument.as_str()));
+    let word = match flag {
+        Some(flag) if key_command.is_some_and(|command| has_key(command, arguments)) => flag,
+        Some(_) => return None,
+        None => own.iter().find(|argument| argument.starts_with("-h") || argument.starts_with("-V"))?,
+    };
+    let name = program.get_name();
+    let subcommand = command.map_or(String::new(), |command| format!(" {}", command.get_name()));
+    let mut complaint =
+        format!("unexpected argument '{word}' found\n\n  tip: for help, use '{name}{subcommand} --help'");
+    if key_command.is_some() {
+        complaint += &format!("\n  tip: to pass it as a key or a value, use '-- {word}'");
     }
-    own.into_iter().find(|argument| argument.starts_with("-h") || argument.starts_with("-V"))
+    Some(complaint)
+}
+
+/// Whether the arguments, which begin with the command's name, have a key, wherever the flag for help is among them.
+fn has_key(command: &clap::Command, arguments: &[OsString]) -> bool {
+    let help = clap::Arg::new("help").short('h').long("help").action(clap::ArgAction::Count);
+    let lenient = command.clone().disable_help_flag(true).arg(help).ignore_errors(true);
+    let lenient = lenient.mut_args(|argument| {
+        if argument.is_positional() { argument.value_parser(clap::value_parser!(OsString)) } else { argument }
+    });
+    lenient.try_get_matches_from(arguments).is_ok_and(|matches| matches.contains_id(KEY))
 }
 
 /// Whether errors must be JSON. This reads the arguments itself, because clap returns none if

@@ -1,6 +1,10 @@
 //! `mini-raft bench`: puts load on a cluster, and measures how long its requests take.
 
+mod keys;
+
+use std::pin::pin;
 use std::process::ExitCode;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
@@ -10,12 +14,14 @@ use hdrhistogram::Histogram;
 use indicatif::{ProgressBar, ProgressStyle};
 use mini_raft_cli::duration;
 use mini_raft_node::client::ClusterClient;
-use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition};
+use mini_raft_node::client::kv::RequestedConsistency;
 use serde::Serialize;
 use tokio::task::JoinSet;
 
-use crate::output::pipe;
+use self::keys::BenchKeys;
+use crate::interrupt::{Interrupted, interrupted};
 use crate::output::text::{harmless, json_text};
+use crate::output::{error_output, pipe};
 use crate::target::TimedTarget;
 use crate::{FAILED, OutputFormat, runtime};
 
@@ -34,7 +40,8 @@ const PROGRESS_INTERVAL_MS: u64 = 100;
 /// machine share its processors with the load, so compare the numbers only with others from the same session.
 /// `make bench-server` makes such a comparison.
 ///
-/// The command does not remove the keys that it writes, bench-0, bench-1 and so on, so that a later run can read them.
+/// The keys begin with bench- and a random number, so they are none of yours. The command deletes them at the end, also
+/// after Ctrl-C. A run of reads writes them first. Neither step is measured.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
@@ -44,10 +51,10 @@ Examples:
 
 Exit status:
   0  measured
-  1  every request failed
+  1  every request failed, or the keys for a run of reads could not be written
   2  the command line is wrong, or there is no cluster in that directory")]
 pub(crate) struct Args {
-    /// What is asked: writes, linearizable reads, or both in turn.
+    /// What is asked: writes, linearizable reads, or a write and a read of each key in turn.
     #[arg(long, value_enum, default_value_t = Work::Write)]
     work: Work,
 
@@ -109,11 +116,59 @@ struct Failures {
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let client = args.asked.client()?;
+    let keys = BenchKeys::new(args.keys, Bytes::from(vec![b'x'; args.value_bytes as usize]))?;
+    runtime::block_on(async {
+        let interrupted = interrupted()?;
+        let mut measured = pin!(measure(args, &client, &keys));
+        let result = tokio::select! {
+            result = &mut measured => result,
+            () = interrupted => {
+                // The requests under way must end first, or one could write its key after the deletion.
+                keys.stop();
+                unless_interrupted(measured).await;
+                Err(Interrupted("nothing was measured").into())
+            }
+        };
+        let why = match unless_interrupted(keys.delete_written(&client)).await {
+            Some(Ok(())) => return result,
+            Some(Err(error)) => harmless(&error.to_string()),
+            None => "interrupted".to_owned(),
+        };
+        // The result counts without standard error.
+        let _ =
+            pipe::to_stderr(&format!("warning: keys that begin with {} may remain: {why}\n", keys.prefix()));
+        result
+    })
+}
+
+async fn unless_interrupted<T>(work: impl Future<Output = T>) -> Option<T> {
+    let Ok(interrupted) = interrupted() else { return Some(work.await) };
+    tokio::select! {
+        done = work => Some(done),
+        () = interrupted => None,
+    }
+}
+
+/// Measures, and prints the result unless the run was stopped.
+async fn measure(args: &Args, client: &ClusterClient, keys: &Arc<BenchKeys>) -> anyhow::Result<ExitCode> {
+    if client.nodes().len() > 1 {
+        // The wait for a node that hangs must not use up the run. If no node answers, the run reports that.
+        let _ = client.clone().status().await;
+    }
+    if args.work == Work::Read
+        && let Err(error) = keys.write_all(client).await
+    {
+        error_output::tell(&format!("cannot write the keys that this run would read: {error}"), FAILED);
+        return Ok(ExitCode::from(FAILED));
+    }
     let bar = progress(args.span);
     let began = Instant::now();
-    let (latencies, failures) = runtime::block_on(load(args, &client, &bar))?;
+    let (latencies, failures) = load(args, client, keys, &bar).await?;
     let seconds = began.elapsed().as_secs_f64();
     bar.finish_and_clear();
+    if keys.is_stopped() {
+        return Ok(ExitCode::from(FAILED));
+    }
 
     let report = BenchReport {
         clients: args.clients,
@@ -130,7 +185,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     };
     pipe::to_stdout(&match args.format {
         OutputFormat::Json => json_text(&report),
-        OutputFormat::Text => text(&report, args.work),
+        OutputFormat::Text => text(&report),
     })?;
     Ok(if report.requests == 0 { ExitCode::from(FAILED) } else { ExitCode::SUCCESS })
 }
@@ -143,12 +198,14 @@ fn millis(micros: u64) -> f64 {
 async fn load(
     args: &Args,
     client: &ClusterClient,
+    keys: &Arc<BenchKeys>,
     bar: &ProgressBar,
 ) -> anyhow::Result<(Histogram<u64>, Failures)> {
     let until = tokio::time::Instant::now() + args.span;
     let mut clients = JoinSet::new();
     for number in 0..args.clients {
-        clients.spawn(one_client(client.with_new_connections(), ClientLoad::of(args, number), until));
+        let load = ClientLoad { work: args.work, keys: keys.clone(), first: u64::from(number) * KEY_STRIDE };
+        clients.spawn(one_client(client.with_new_connections(), load, until));
     }
     let mut all = histogram()?;
     let mut failures = Failures::default();
@@ -169,24 +226,11 @@ async fn load(
     }
 }
 
-#[derive(Clone, Copy)]
 struct ClientLoad {
     work: Work,
-    keys: u64,
-    value_bytes: u32,
+    keys: Arc<BenchKeys>,
     /// The number of its first key.
     first: u64,
-}
-
-impl ClientLoad {
-    fn of(args: &Args, number: u32) -> ClientLoad {
-        ClientLoad {
-            work: args.work,
-            keys: args.keys,
-            value_bytes: args.value_bytes,
-            first: u64::from(number) * KEY_STRIDE,
-        }
-    }
 }
 
 /// Sends one request after the other until the time is over. Returns the latencies in microseconds, and the failures.
@@ -197,19 +241,18 @@ async fn one_client(
 ) -> anyhow::Result<(Histogram<u64>, Failures)> {
     let mut latencies = histogram()?;
     let mut failures = Failures::default();
-    let value = Bytes::from(vec![b'x'; load.value_bytes as usize]);
     for turn in 0u64.. {
         // A short run on a busy machine may be over before this client begins.
-        if turn > 0 && tokio::time::Instant::now() >= until {
+        if load.keys.is_stopped() || (turn > 0 && tokio::time::Instant::now() >= until) {
             break;
         }
-        let key = format!("bench-{}", (load.first + turn) % load.keys);
+        let number = load.first + if load.work == Work::Mixed { turn / 2 } else { turn };
         let writes = load.work == Work::Write || (load.work == Work::Mixed && turn.is_multiple_of(2));
         let began = Instant::now();
         let done = if writes {
-            client.set(&key, value.clone(), &WriteCondition::Always).await.map(drop)
+            load.keys.write(&mut client, number).await
         } else {
-            client.get(&key, RequestedConsistency::Linearizable).await.map(drop)
+            client.get(&load.keys.name(number), RequestedConsistency::Linearizable).await.map(drop)
         };
         match done {
             Ok(()) => latencies.saturating_record(began.elapsed().as_micros() as u64),
@@ -233,7 +276,7 @@ fn progress(span: Duration) -> ProgressBar {
     bar.with_style(style)
 }
 
-fn text(report: &BenchReport, work: Work) -> String {
+fn text(report: &BenchReport) -> String {
     let BenchReport { clients, seconds, requests, failures, requests_per_second, .. } = report;
     let mut text = format!(
         "{requests} requests of {clients} clients in {seconds:.1} s: {requests_per_second:.0} a second, {failures} failed\n\
@@ -242,9 +285,6 @@ fn text(report: &BenchReport, work: Work) -> String {
     );
     if let Some(why) = &report.one_failure {
         text.push_str(&format!("one that failed: {}\n", harmless(why)));
-    }
-    if work != Work::Read {
-        text.push_str("any keys that this run wrote stay in the cluster: their names begin with bench-\n");
     }
     text
 }

@@ -9,7 +9,7 @@ use mini_raft_node::client::kv::{FetchedValue, RequestedConsistency, WriteCondit
 use mini_raft_node::client::{CallFailure, ClusterClient};
 use serde_json::json;
 
-use super::{key, print_written, value_of};
+use super::{check_length, key, print_written, value_of};
 use crate::output::pipe;
 use crate::output::text::json_text;
 use crate::target::TimedTarget;
@@ -32,8 +32,8 @@ pub(crate) struct Args {
     #[arg(value_parser = key)]
     key: String,
 
-    /// The new value. Without it, or with -, the value is read from standard input. Put -- before one that begins
-    /// with -.
+    /// The new value. Without it, or with -, the value is read from standard input, which only with - may be empty.
+    /// Put -- before one that begins with -.
     #[arg(allow_negative_numbers = true)]
     value: Option<String>,
 
@@ -54,6 +54,7 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    check_length("key", &args.key)?;
     let mut client = args.asked.client()?;
     let value = value_of(args.value.as_deref())?;
     let written = runtime::block_on(async { Ok(compare_and_set(&mut client, args, value).await?) })?;

@@ -40,7 +40,8 @@ pub(crate) struct SetArgs {
     #[arg(value_parser = key)]
     key: String,
 
-    /// The value. Without it, or with -, the value is read from standard input. Put -- before one that begins with -.
+    /// The value. Without it, or with -, the value is read from standard input, which only with - may be empty. Put --
+    /// before one that begins with -.
     #[arg(allow_negative_numbers = true)]
     value: Option<String>,
 
@@ -128,6 +129,7 @@ impl From<ConsistencyArg> for RequestedConsistency {
 }
 
 pub(crate) fn set(args: &SetArgs) -> anyhow::Result<ExitCode> {
+    check_length("key", &args.key)?;
     let mut client = args.asked.client()?;
     let value = value_of(args.value.as_deref())?;
     let written =
@@ -139,6 +141,7 @@ pub(crate) fn set(args: &SetArgs) -> anyhow::Result<ExitCode> {
 }
 
 pub(crate) fn get(args: &GetArgs) -> anyhow::Result<ExitCode> {
+    check_length("key", &args.key)?;
     let mut client = args.asked.client()?;
     let found = runtime::block_on(async {
         match args.consistency {
@@ -168,6 +171,7 @@ pub(crate) fn get(args: &GetArgs) -> anyhow::Result<ExitCode> {
 }
 
 pub(crate) fn delete(args: &DeleteArgs) -> anyhow::Result<ExitCode> {
+    check_length("key", &args.key)?;
     let mut client = args.asked.client()?;
     let deleted = runtime::block_on(async { Ok(client.delete(&args.key, &WriteCondition::Always).await?) })?;
     match deleted {
@@ -184,6 +188,17 @@ pub(crate) fn key(text: &str) -> Result<String, &'static str> {
     if text.is_empty() { Err("a key has at least one character") } else { Ok(text.to_owned()) }
 }
 
+/// Refuses a key or a prefix that is longer than any key. A node may close the connection at a very long one, and would
+/// then seem not to answer. The parser of the command line does not check this, because its error repeats the whole text.
+fn check_length(what: &str, text: &str) -> anyhow::Result<()> {
+    const SHOWN_CHARS: usize = 30;
+    if text.len() as u64 > KEY_BYTES_MAX {
+        let start: String = text.chars().take(SHOWN_CHARS).collect();
+        bail!("the {what} that begins with {start:?} has {} bytes, and may have {KEY_BYTES_MAX}", text.len());
+    }
+    Ok(())
+}
+
 /// The value from the command line, or from standard input.
 fn value_of(argument: Option<&str>) -> anyhow::Result<Bytes> {
     let mut value = Vec::new();
@@ -197,6 +212,13 @@ fn value_of(argument: Option<&str>) -> anyhow::Result<Bytes> {
             let mut input = stdin().lock().take(VALUE_BYTES_MAX + 1);
             input.read_to_end(&mut value).context("cannot read the value from standard input")?;
         }
+    }
+    // Most often, a script has used an unset variable as the value.
+    if argument.is_none() && value.is_empty() {
+        bail!(
+            "no value was given, and standard input is empty\n\
+             to store an empty value, give \"\" as the value, or - to accept an empty standard input"
+        );
     }
     if value.len() as u64 > VALUE_BYTES_MAX {
         bail!("the value is longer than the {VALUE_BYTES_MAX} bytes that a cluster takes");

@@ -526,12 +526,28 @@ fn the_demo_kills_the_node_that_leads_after_its_pause() {
 }
 
 #[test]
-fn bench_and_node_say_what_they_leave_behind() {
+fn bench_leaves_the_keys_as_they_were() {
     let test = TestCluster::start(1, &[]);
-    for (work, writes) in [("read", false), ("write", true), ("mixed", true)] {
-        let text = test.done(&["bench", "--work", work, "--for", "10ms", "--clients", "1"]);
-        assert_eq!(text.contains("stay in the cluster"), writes, "{text}");
-        assert_eq!(test.get("bench-0").is_some(), writes);
+    test.put("bench-0", "mine");
+    for work in ["read", "write", "mixed"] {
+        let before = test.status("node-0").commit_index;
+        test.done(&["bench", "--work", work, "--for", "10ms", "--clients", "2", "--keys", "40"]);
+        let after = test.status("node-0");
+        assert_eq!((after.keys, test.get("bench-0").as_deref()), (1, Some("mine")), "{work}");
+        if work == "read" {
+            assert!(after.commit_index >= before + 80, "each key was written and deleted");
+        }
     }
+
+    let mut bench = test.command(&["bench", "--for", "10m", "--keys", "40"]).launch();
+    test.until("node-0", "the keys of the run", |status| status.keys > 1);
+    bench.signal(rustix::process::Signal::TERM);
+    assert_eq!(code(&bench.output()), 130);
+    assert_eq!(test.status("node-0").keys, 1);
+}
+
+#[test]
+fn node_says_that_it_outlives_its_terminal() {
+    let test = TestCluster::new(0);
     assert!(test.done(&["node", "--help"]).contains("closing its terminal does not end"));
 }

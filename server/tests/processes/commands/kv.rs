@@ -194,6 +194,33 @@ fn an_empty_key_is_refused_before_anybody_is_asked() {
 }
 
 #[test]
+fn a_key_or_prefix_that_is_too_long_is_refused_before_anybody_is_asked() {
+    let (node, of_node) = fake(vec![ok(r#"{"items":[]}"#)]).block_on();
+    let with_key = |key: &str| {
+        let commands = [
+            &["get", key][..],
+            &["set", key, "x"],
+            &["delete", key],
+            &["cas", key, "x", "--expect-absent"],
+            &["list", key],
+        ];
+        commands.map(|args| run(&[args, &["--url", node.as_str()]].concat()))
+    };
+    // The limit counts bytes, not characters.
+    let longest = "é".repeat(512);
+    for key in [format!("{longest}k"), "語".repeat(14_000)] {
+        for output in with_key(&key) {
+            let error = stderr(&output);
+            assert_eq!(code(&output), 2, "{error}");
+            assert!(error.contains(&format!("has {} bytes, and may have 1024", key.len())), "{error}");
+            assert!(!error.contains(&key), "the error does not repeat the whole key");
+        }
+    }
+    assert_eq!(of_node.asked(), []);
+    assert_eq!(with_key(&longest).map(|output| code(&output)), [0; 5]);
+}
+
+#[test]
 #[cfg_attr(windows, ignore = "Windows has no bash")]
 fn bash_completes_what_follows_a_subcommand() {
     let script = stdout(&run(&["completions", "bash"]));
@@ -261,10 +288,54 @@ fn a_word_that_only_begins_like_a_request_for_help_is_refused() {
         let output = run(args);
         assert_eq!((code(&output), stdout(&output).as_str()), (2, ""), "{args:?}");
     }
-    for args in [&["set", "k", "-h"][..], &["cas", "k", "--expect", "-hello", "--help"], &["-V"]] {
+    for args in [&["set", "--timeout", "9", "-h"][..], &["cas", "--expect", "-hello", "--help"], &["-V"]] {
         assert_eq!(code(&run(args)), 0, "{args:?}");
     }
     let (node, of_node) = fake(vec![ok("")]).block_on();
     assert_eq!(code(&run(&["set", "--url", node.as_str(), "k", "--", "-hello"])), 0);
     assert_eq!(of_node.asked().len(), 1);
+}
+
+/// The flag may be the value of a script's variable, and success would mean that the key was written.
+#[test]
+fn help_beside_a_key_is_refused() {
+    for args in [
+        &["set", "k", "-h"][..],
+        &["set", "k", "--help"],
+        &["set", "-h", "v"],
+        &["set", "-h", ""],
+        &["set", "k", "-h", "--no-such-flag"],
+        &["cas", "lock", "-h", "--expect-absent"],
+        &["delete", "k", "-h"],
+        &["get", "k", "--help"],
+    ] {
+        let output = run(args);
+        assert_eq!((code(&output), stdout(&output).as_str()), (2, ""), "{args:?}");
+        assert!(stderr(&output).contains(&format!("'mini-raft {} --help'", args[0])), "{output:?}");
+    }
+}
+
+#[test]
+fn help_with_one_dash_gets_the_right_flag_as_its_tip() {
+    for (args, tip) in
+        [(&["-help"][..], "'mini-raft --help'"), (&["audit", "-help"], "'mini-raft audit --help'")]
+    {
+        let text = stderr(&run(args));
+        assert!(text.contains(tip) && !text.contains("-- -help"), "{text}");
+    }
+}
+
+/// An unset variable of a script leaves no argument at all.
+#[test]
+fn an_empty_value_is_written_only_if_the_command_line_asks_for_it() {
+    for command in [&["set", "k"][..], &["cas", "--expect-absent", "k"]] {
+        let (node, of_node) = fake(vec![ok("")]).block_on();
+        let write =
+            |value: &[&str]| run_with_input(&[command, value, &["--url", node.as_str()]].concat(), "");
+        let refused = write(&[]);
+        assert!(code(&refused) == 2 && stderr(&refused).contains("no value was given"), "{refused:?}");
+        assert_eq!(of_node.asked().len(), 0);
+        assert_eq!((code(&write(&["-"])), code(&write(&[""]))), (0, 0));
+        assert_eq!(of_node.asked().len(), 2);
+    }
 }
