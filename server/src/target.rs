@@ -9,9 +9,9 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, FromArgMatches};
 use mini_raft_cli::duration;
 use mini_raft_cli::shell::shell_word;
-use mini_raft_node::client::view::{ClusterView, NodeAnswer, nodes_at};
-use mini_raft_node::client::{CallFailure, ClusterClient, Http, NodeUrl, ReportedPeer};
-use tokio::time::{Instant, timeout_at};
+use mini_raft_node::client::view::{ClusterView, NodeAnswer, Survey, nodes_at};
+use mini_raft_node::client::{CallFailure, ClusterClient, Http, NodeUrl, ReportedPeer, SILENT_WAIT_MAX};
+use tokio::time::{Instant, sleep, timeout_at};
 
 use crate::access::Access;
 use crate::output::waits;
@@ -24,6 +24,8 @@ const LOCAL_STATUS_MAX: Duration = Duration::from_secs(1);
 /// Timeout for the status of a node that may be far away. The connection, TLS and the request each take a round trip,
 /// for which a client allows a second.
 const DISTANT_STATUS_MAX: Duration = Duration::from_secs(3);
+/// Delay before the nodes are asked again for something that their answers have lacked.
+const FIND_INTERVAL: Duration = Duration::from_millis(150);
 
 /// A cluster on this machine or elsewhere.
 #[derive(Clone, Debug)]
@@ -171,55 +173,62 @@ impl ClusterTarget {
         if self.url.is_empty() { LOCAL_STATUS_MAX } else { DISTANT_STATUS_MAX }
     }
 
+    /// Prepares the requests for the status of the nodes.
+    pub(crate) fn survey(&self, http: &Http) -> Survey {
+        Survey::new(http, self.status_timeout())
+    }
+
     /// All nodes: those in the directory, or those that a node at a given URL knows.
-    pub(crate) async fn nodes(&self, http: &Http, within: Duration) -> anyhow::Result<Vec<ReportedPeer>> {
+    pub(crate) async fn nodes(&self, survey: &mut Survey) -> anyhow::Result<Vec<ReportedPeer>> {
         if self.url.is_empty() {
             return Ok(self.manifest()?.urls());
         }
-        Ok(nodes_at(http, &self.url, within).await.map_err(CallFailure::Unavailable)?)
+        Ok(nodes_at(survey, &self.url).await.map_err(CallFailure::Unavailable)?)
     }
 
     /// Asks all nodes for their status.
-    pub(crate) async fn view(&self, http: &Http) -> anyhow::Result<ClusterView> {
-        self.view_within(http, self.status_timeout()).await
-    }
-
-    async fn view_within(&self, http: &Http, within: Duration) -> anyhow::Result<ClusterView> {
-        Ok(self.view_of(http, &self.nodes(http, within).await?, within).await)
+    pub(crate) async fn view(&self, survey: &mut Survey) -> anyhow::Result<ClusterView> {
+        let nodes = self.nodes(survey).await?;
+        Ok(self.view_of(survey, &nodes).await)
     }
 
     /// Asks all nodes for their status, and lets `find` take from the answers what a command with `--timeout` needs.
     ///
-    /// The first wait is short, so that a node that hangs delays the command little. If the answers that came in that
-    /// time are not enough, the nodes may be far away, so they are asked again with twice the time.
+    /// If that is missing while a node is silent, the node may still answer, or the others may replace it as their
+    /// leader. So this asks again until the time is over.
     pub(crate) async fn find<T>(
         &self,
         http: &Http,
         timeout: Duration,
         find: impl Fn(&ClusterView) -> anyhow::Result<T>,
     ) -> anyhow::Result<T> {
-        let deadline = Instant::now() + timeout;
+        let began = Instant::now();
         let why = format!("not all nodes of the {} answered within {} ms", self.name(), timeout.as_millis());
         let mut failure = CallFailure::Unavailable(why).into();
-        // A node that hangs costs this time twice: once to list the nodes, and once to ask them.
-        let mut within = LOCAL_STATUS_MAX.min(timeout / 4);
+        // The command needs the rest of its time for its work.
+        let mut survey = Survey::new(http, self.status_timeout().min(timeout / 2));
         loop {
-            let began = Instant::now();
-            let Ok(view) = timeout_at(deadline, self.view_within(http, within)).await else {
+            let Ok(view) = timeout_at(began + timeout, self.view(&mut survey)).await else {
                 return Err(failure);
             };
             match view.and_then(|view| find(&view)) {
-                Err(error) if error.is::<CallFailure>() && began.elapsed() >= within => failure = error,
+                Err(error) if error.is::<CallFailure>() && survey.may_learn_more() => failure = error,
                 result => return result,
             }
-            waits::note(&format!("waiting for the status of the nodes: {failure}"));
-            within *= 2;
+            if began.elapsed() + FIND_INTERVAL >= timeout {
+                return Err(failure);
+            }
+            if began.elapsed() >= SILENT_WAIT_MAX {
+                waits::note(&format!("waiting for the status of the nodes: {failure}"));
+            }
+            sleep(FIND_INTERVAL).await;
+            survey.renew();
         }
     }
 
     /// Like `view`, for nodes that were found before.
-    pub(crate) async fn view_of(&self, http: &Http, nodes: &[ReportedPeer], within: Duration) -> ClusterView {
-        ClusterView::avoiding(self.taken_urls()).with_cluster(http, nodes, &self.url, within).await
+    pub(crate) async fn view_of(&self, survey: &mut Survey, nodes: &[ReportedPeer]) -> ClusterView {
+        ClusterView::avoiding(self.taken_urls()).with_cluster(survey, nodes, &self.url).await
     }
 
     /// The arguments with which another command works with this cluster; empty for the default one.

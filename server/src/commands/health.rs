@@ -1,6 +1,7 @@
 //! `mini-raft health`: whether a node is alive, or ready for clients.
 
 use std::path::PathBuf;
+use std::pin::pin;
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -8,7 +9,7 @@ use anyhow::Context;
 use futures_util::future::join_all;
 use mini_raft_cli::duration;
 use mini_raft_harness::cluster::manifest::{Manifest, ManifestNode};
-use mini_raft_node::client::view::{ClusterView, Membership, status_of};
+use mini_raft_node::client::view::{ClusterView, Membership, Survey, status_of};
 use mini_raft_node::client::{ApiRequest, Http, NodeUrl};
 use serde_json::{Value, json};
 
@@ -110,11 +111,19 @@ async fn failures_of_members(http: &Http, manifest: &Manifest, args: &Args) -> V
             failure_of(http, &node.url, args).await
         }
     });
-    let mut failures = join_all(checks).await;
-    if failures.iter().all(Option::is_none) {
-        return failures;
-    }
-    let view = ClusterView::avoiding(taken).with_cluster(http, &nodes, &[], args.timeout).await;
+    // Only a failure needs the view. It is requested beside the checks, so that a silent node is waited for once.
+    let mut survey = Survey::new(http, args.timeout);
+    let mut view = pin!(ClusterView::avoiding(taken.clone()).with_cluster(&mut survey, &nodes, &[]));
+    let mut checks = pin!(join_all(checks));
+    let (mut failures, view) = tokio::select! {
+        failures = &mut checks => {
+            if failures.iter().all(Option::is_none) {
+                return failures;
+            }
+            (failures, view.await)
+        }
+        view = &mut view => (checks.await, view),
+    };
     for (node, failure) in nodes.iter().zip(&mut failures) {
         if view.membership(&node.id) == Some(Membership::Removed) {
             *failure = None;

@@ -1,7 +1,7 @@
 //! `mini-raft members`, `transfer`, `snapshot`: the administration of a cluster.
 
 use std::process::ExitCode;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use mini_raft_cli::duration;
 use mini_raft_node::client::admin::{Members, MembersChange};
@@ -122,10 +122,12 @@ pub(crate) fn transfer(args: &TransferArgs) -> anyhow::Result<ExitCode> {
 pub(crate) fn snapshot(args: &SnapshotArgs) -> anyhow::Result<ExitCode> {
     let client = args.asked.client()?;
     let (id, snapshot) = runtime::block_on(async {
+        let began = Instant::now();
         let target = &args.asked.target;
         let find = |view: &ClusterView| node_for_snapshot(view, target, args.node.as_deref());
         let (id, url) = target.find(client.http(), client.timeout(), find).await?;
-        Ok((id, client.snapshot(&url).await?))
+        let left = client.timeout().saturating_sub(began.elapsed());
+        Ok((id, client.with_timeout(left).snapshot(&url).await?))
     })?;
     exit::print_done(&match args.format {
         OutputFormat::Json => {

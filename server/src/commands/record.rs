@@ -105,7 +105,7 @@ fn reasons_by_node<'a>(
 /// Gathers the events of all nodes, until the time is over or the command is interrupted.
 async fn record(args: &Args) -> anyhow::Result<FinishedRecording> {
     let http = args.target.http()?;
-    let view = args.target.view(&http).await?;
+    let view = args.target.view(&mut args.target.survey(&http)).await?;
     let nodes: Vec<_> = view
         .nodes
         .iter()

@@ -43,8 +43,8 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let view = runtime::block_on(async {
-        let http = args.target.http()?;
-        Ok(args.target.view(&http).await?.checked(&http, args.target.status_timeout()).await)
+        let mut survey = args.target.survey(&args.target.http()?).expecting_checks();
+        Ok(args.target.view(&mut survey).await?.checked(&mut survey).await)
     })?;
     for stranger in view.strangers() {
         let url = &stranger.node.url;

@@ -47,6 +47,11 @@ impl Fake {
         self.asked.lock().expect("no panic").clone()
     }
 
+    /// How many requests for its status the node has answered.
+    pub(crate) fn signs_of_life(&self) -> usize {
+        self.signs_of_life.load(Ordering::Relaxed)
+    }
+
     /// Answers a check whether the node responds, unless the current or next act is to hang. Such a check
     /// does not count as a request.
     async fn sign_of_life(&self) -> Response {
@@ -70,6 +75,7 @@ impl Fake {
     /// Makes the node repeat this act from now on.
     pub(crate) fn only(&self, act: Act) {
         *self.acts.lock().expect("no panic") = VecDeque::from([act]);
+        *self.last.lock().expect("no panic") = None;
     }
 }
 

@@ -18,3 +18,4 @@ mod fixture;
 mod jobs;
 #[cfg(unix)]
 mod released;
+mod silent_nodes;

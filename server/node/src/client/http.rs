@@ -30,7 +30,7 @@ pub(crate) const NODE_URL: HeaderName = HeaderName::from_static("raft-node-url")
 pub(crate) const NOBODY_THERE: HeaderName = HeaderName::from_static("raft-nobody-there");
 
 /// Timeout for connecting. A node on the same network answers faster, unless its machine is down.
-const CONNECT_MAX: Duration = Duration::from_secs(1);
+pub(super) const CONNECT_MAX: Duration = Duration::from_secs(1);
 /// An unused connection is closed after this time. Nodes close theirs later (after 620 s, and those of the first
 /// release after 3 s), so no request is sent on a connection that a node is closing.
 const IDLE_MAX: Duration = Duration::from_secs(2);

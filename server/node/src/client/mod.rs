@@ -6,6 +6,10 @@
 //! cluster applies it only once; any other write only if the failed attempt certainly had no effect. When the client
 //! gives up, [`CallFailure`] says whether the request certainly had no effect, or may have had one.
 //!
+//! One rule holds for a node that hangs: a client waits for it at most once. From then on it asks that node for its
+//! status in the background, and works with the others until the node answers. A [`ClusterClient`] follows this rule
+//! for requests that one node must serve, and a [`Survey`](view::Survey) for the status of all nodes.
+//!
 //! [`Http`] sends every request of this program's clients, adds the cluster's token to it, and checks the certificate
 //! of a node or a proxy. [`kv`] has the operations on keys, [`admin`] those on the cluster, [`view`] asks all nodes for their
 //! status, [`feed`] follows the events of one node.
@@ -18,6 +22,7 @@ pub mod view;
 mod backup;
 mod http;
 mod node_errors;
+mod probes;
 mod problem;
 mod request;
 mod retry;
@@ -27,6 +32,8 @@ mod url;
 mod wait;
 
 use std::time::Duration;
+
+use probes::SilentNodes;
 
 pub use crate::platform::tls::Authorities;
 pub use backup::BackupFailure;
@@ -45,13 +52,14 @@ pub use token::{NotAToken, Token};
 pub use url::{NodeUrl, NotAUrl};
 pub use wait::SILENT_WAIT_MAX;
 
-/// Asks a cluster, one request after another. Clones share their connections.
+/// Asks a cluster, one request after another. Clones share their connections, and know the same nodes as silent.
 #[derive(Clone, Debug)]
 pub struct ClusterClient {
     http: Http,
     nodes: Vec<NodeUrl>,
     /// Addresses that the nodes may name, but at which another cluster runs.
     taken: Vec<NodeUrl>,
+    silent: SilentNodes,
     /// The index in `nodes` of the node to ask next: the leader, as far as this client knows.
     at: usize,
     /// Whether the client stays with its one node, whichever others the answers name.
@@ -75,7 +83,16 @@ impl ClusterClient {
     /// If `nodes` is empty.
     pub fn over(http: Http, nodes: Vec<NodeUrl>, timeout: Duration) -> ClusterClient {
         assert!(!nodes.is_empty(), "a client has no node to ask");
-        ClusterClient { http, nodes, taken: Vec::new(), at: 0, is_pinned: false, timeout, report_wait: None }
+        ClusterClient {
+            http,
+            nodes,
+            taken: Vec::new(),
+            silent: SilentNodes::default(),
+            at: 0,
+            is_pinned: false,
+            timeout,
+            report_wait: None,
+        }
     }
 
     /// Keeps the client away from these URLs, even if a node names them.
@@ -86,6 +103,11 @@ impl ClusterClient {
     /// Makes a call that takes long pass to `report` what it waits for, every [`SILENT_WAIT_MAX`].
     pub fn reporting_waits(self, report: fn(&str)) -> ClusterClient {
         ClusterClient { report_wait: Some(report), ..self }
+    }
+
+    /// Makes each call take at most this time.
+    pub fn with_timeout(self, timeout: Duration) -> ClusterClient {
+        ClusterClient { timeout, ..self }
     }
 
     /// Returns a client that asks this node and no other, for requests whose result depends on the node.
@@ -103,8 +125,14 @@ impl ClusterClient {
         &self.nodes
     }
 
-    /// Asks this node next, as if an answer had named it as the leader.
+    /// Whether this node did not answer when it was last asked.
+    pub fn is_silent(&self, node: &NodeUrl) -> bool {
+        self.silent.contains(node)
+    }
+
+    /// Asks this node next, even if it has been silent.
     pub fn prefer(&mut self, node: &NodeUrl) {
+        self.silent.remove(node);
         self.at = match self.nodes.iter().position(|known| known == node) {
             Some(position) => position,
             None => {

@@ -5,16 +5,15 @@ use std::pin::pin;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use futures_util::StreamExt;
 use futures_util::future::join_all;
-use futures_util::stream::FuturesUnordered;
 use hyper::StatusCode;
 use hyper::header::LOCATION;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
 
 use super::ClusterClient;
 use super::http::{Http, NoResponse, Reply};
 use super::node_errors::NodeErrors;
+use super::probes::{NoSignOfLife, Probes, probe};
 use super::problem::{ReportedEffect, ReportedProblem};
 use super::request::{ApiRequest, Repeat};
 use super::status::NodeStatus;
@@ -27,10 +26,8 @@ use crate::platform;
 const PAUSE_MIN: Duration = Duration::from_millis(10);
 /// Maximum delay before a retry. It is short, because a client may wait this much longer than an election takes.
 const PAUSE_MAX: Duration = Duration::from_millis(150);
-/// Timeout for the check whether a node responds, which precedes every request that may be sent only once.
+/// Timeout for the first check whether a node responds.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
-/// A distant node looks like one that hangs. So that timeout doubles whenever a node has missed it, up to this.
-const PROBE_TIMEOUT_MAX: Duration = Duration::from_secs(4);
 /// After `timeout / PROBE_AFTER_DIVISOR` without an answer, the client repeatedly asks the node for its status. It
 /// keeps waiting while the node sends its status: a large value takes time, and sending it again would only add to
 /// the load of a busy node.
@@ -102,24 +99,21 @@ struct Attempts {
     /// Redirects since the last node that was asked in the order of the nodes.
     redirects: u32,
     pauses: u32,
-    /// How long the next check whether a node responds may take.
-    probe_timeout: Duration,
-    /// The nodes that were asked in this round, in which each node gets one turn. `None` until a node has hung: until
-    /// then, the client simply asks the nodes in their order.
-    round: Option<Vec<NodeUrl>>,
 }
 
 impl ClusterClient {
     /// Sends the request until a node answers with a status from 200 to 299, or the time is over.
     ///
-    /// The client follows redirects to the leader, and otherwise asks the nodes in turn. Once a node has hung, it
-    /// probes all nodes first, and asks one that responds.
+    /// The client follows redirects to the leader. After any other failure, it probes all nodes at once, and asks in turn
+    /// those that respond. A node that has been silent gets no request until it has answered a probe.
     ///
     /// # Errors
     /// [`CallFailure`] says whether the request was refused, had no effect, or may have taken effect.
     pub async fn call(&mut self, request: &ApiRequest) -> Result<Reply, CallFailure> {
         let began = Instant::now();
         let mut attempts = Attempts::beginning(BootInstant::now());
+        let mut probes = Probes::new(self.first_probe_timeout());
+        self.at = self.first_from(self.at, |node| !self.is_silent(node)).unwrap_or(self.at);
         // The last node that was asked in the order of the nodes. Redirects do not change it, so the client asks every
         // node it knows, even if some name a wrong leader for ever.
         let mut turn = self.at;
@@ -133,29 +127,30 @@ impl ClusterClient {
             let node = self.nodes[self.at].clone();
             let attempt_began = Instant::now();
             let awaited = || attempts.node_errors.awaited(&node, self.nodes.len());
-            let attempt = self.attempt(&node, request, left, attempts.probe_timeout);
+            let attempt = self.attempt(&node, request, left, probes.timeout_of(&node));
             let answer = wait.during(pin!(attempt), awaited).await;
             let has_answered = answer.is_ok();
-            let has_hung = !has_answered && attempt_began.elapsed() >= PAUSE_MAX;
-            if has_hung && attempts.round.is_none() {
-                attempts.round = Some(Vec::new());
-            }
-            if !has_answered && attempt_began.elapsed() >= attempts.probe_timeout {
-                attempts.probe_timeout = PROBE_TIMEOUT_MAX.min(attempts.probe_timeout * 2);
-            }
-            if let Some(asked) = &mut attempts.round {
-                asked.push(node.clone());
+            probes.note_turn(&node);
+            if has_answered {
+                self.silent.remove(&node);
+            } else {
+                self.silent.insert(&node);
+                probes.note_silence(&node, attempt_began.elapsed());
             }
             let mut next = self.after_attempt(&mut attempts, &node, request, answer, left);
             if let AfterAttempt::AskLeader(leader) = next {
                 next = self.check_named_leader(&mut attempts, &node, leader, self.timeout_left(began)).await;
             }
+            probes.collect(&self.http, &self.silent, &mut attempts.node_errors);
             let pause = match next {
                 AfterAttempt::Done(reply) => return Ok(reply),
                 AfterAttempt::Fail(failure) => return Err(failure),
                 AfterAttempt::AskLeader(_) | AfterAttempt::AskNext(_) if self.is_pinned => None,
                 AfterAttempt::AskLeader(leader)
-                    if attempts.redirects < REDIRECTS_MAX && !self.taken.contains(&leader) =>
+                    if attempts.redirects < REDIRECTS_MAX
+                        && !self.taken.contains(&leader)
+                        && !self.is_silent(&leader)
+                        && !probes.is_under_way(&leader) =>
                 {
                     self.prefer(&leader);
                     attempts.redirects += 1;
@@ -166,15 +161,60 @@ impl ClusterClient {
                     if has_answered {
                         self.learn_nodes_from(&node, self.timeout_left(began)).await;
                     }
-                    let responsive = self.first_to_respond(&mut attempts, self.timeout_left(began)).await;
-                    turn = responsive.unwrap_or((turn + 1) % self.nodes.len());
-                    self.at = turn;
                     attempts.redirects = 0;
-                    if let AfterAttempt::AskNext(pause) = next { pause } else { None }
+                    let pause = if let AfterAttempt::AskNext(pause) = next { pause } else { None };
+                    if self.nodes.len() > 1 {
+                        turn =
+                            self.next_turn(turn, pause, began, &mut attempts, &mut probes, &mut wait).await?;
+                        self.at = turn;
+                        continue;
+                    }
+                    pause
                 }
             };
-            let pause = pause.unwrap_or_else(|| attempts.next_pause()).min(PAUSE_MAX);
-            tokio::time::sleep(pause.min(self.timeout_left(began))).await;
+            sleep(attempts.pause(pause).min(self.timeout_left(began))).await;
+        }
+    }
+
+    /// Pauses, and returns the index of the next node after `turn` that has answered a probe. If none has, it pauses
+    /// again.
+    async fn next_turn(
+        &self,
+        turn: usize,
+        mut pause: Option<Duration>,
+        began: Instant,
+        attempts: &mut Attempts,
+        probes: &mut Probes,
+        wait: &mut Wait,
+    ) -> Result<usize, CallFailure> {
+        loop {
+            probes.start(&self.http, &self.nodes);
+            let paused = sleep(attempts.pause(pause.take()).min(self.timeout_left(began)));
+            let awaited =
+                || format!("waiting for any node: {}", attempts.node_errors.in_words(self.nodes.len()));
+            wait.during(pin!(paused), awaited).await;
+            probes.collect(&self.http, &self.silent, &mut attempts.node_errors);
+            if let Some(next) = self.first_from(turn + 1, |node| probes.is_responsive(node)) {
+                return Ok(next);
+            }
+            if attempts.should_give_up(attempts.time_left(self.timeout_left(began), BootInstant::now())) {
+                return Err(attempts.give_up(began.elapsed().min(self.timeout), &self.nodes));
+            }
+        }
+    }
+
+    /// The index of the first node that `fits`, going round from the index `start`.
+    fn first_from(&self, start: usize, fits: impl Fn(&NodeUrl) -> bool) -> Option<usize> {
+        let count = self.nodes.len();
+        (start..start + count).map(|at| at % count).find(|&at| fits(&self.nodes[at]))
+    }
+
+    /// If there are other nodes to ask, a probe must leave time for them.
+    fn first_probe_timeout(&self) -> Duration {
+        if self.nodes.len() > 1 {
+            PROBE_TIMEOUT.min(self.timeout / PROBE_TIMEOUT_DIVISOR)
+        } else {
+            PROBE_TIMEOUT
         }
     }
 
@@ -237,52 +277,6 @@ impl ClusterClient {
         if self.http.is_proxy(node) { AfterAttempt::AskAgain(None) } else { AfterAttempt::AskLeader(leader) }
     }
 
-    /// Once a node has hung, others may too. So this asks all nodes at once for a sign of life, and returns the index of
-    /// the first that gives one. Each node has one turn in a round, so a fast one without a leader hides no other.
-    async fn first_to_respond(&self, attempts: &mut Attempts, within: Duration) -> Option<usize> {
-        if self.nodes.len() == 1 {
-            return None;
-        }
-        let asked = attempts.round.as_mut()?;
-        let deadline = Instant::now() + within;
-        loop {
-            let within = deadline.saturating_duration_since(Instant::now());
-            if within < PROBE_TIMEOUT.min(self.timeout / PROBE_TIMEOUT_DIVISOR) {
-                return None;
-            }
-            let within = within.min(attempts.probe_timeout);
-            let mut probes = FuturesUnordered::new();
-            for (at, node) in self.nodes.iter().enumerate() {
-                if !asked.contains(node) {
-                    probes.push(async move { (at, self.probe(node, within).await) });
-                }
-            }
-            while let Some((at, answer)) = probes.next().await {
-                match answer {
-                    Ok(()) => return Some(at),
-                    Err(silence) => attempts.node_errors.silent(&self.nodes[at], silence.why().to_owned()),
-                }
-            }
-            if asked.is_empty() {
-                return None;
-            }
-            // None of the remaining nodes responds, so a new round begins with all of them.
-            asked.clear();
-        }
-    }
-
-    /// Checks that this node responds.
-    async fn probe(&self, node: &NodeUrl, within: Duration) -> Result<(), NoResponse> {
-        // Only the status needs all parts of the node. A relay, or a node that `/v1/chaos/pause` has paused, would
-        // answer `/version`.
-        let reply = self.http.exchange(node, &ApiRequest::get("/v1/status".to_owned()), within).await?;
-        // A relay that cannot reach the node says so itself, and so does a node that has not begun to work.
-        if reply.status.is_server_error() {
-            return Err(NoResponse::NotSent(ReportedProblem::of(&reply).text()));
-        }
-        Ok(())
-    }
-
     /// If the client knows only this node, asks it for the others. A node that was removed names no leader, but still knows
     /// them.
     async fn learn_nodes_from(&mut self, node: &NodeUrl, within: Duration) {
@@ -328,12 +322,7 @@ impl ClusterClient {
     ) -> Result<Reply, NoResponse> {
         let began = Instant::now();
         if request.repeat == Repeat::IfNotApplied {
-            match self.probe(node, within.min(probe_timeout)).await {
-                Ok(()) => {}
-                // Only the probe may have arrived, not the request.
-                Err(NoResponse::MaybeSent(why)) => return Err(NoResponse::NotSent(why)),
-                Err(other) => return Err(other),
-            }
+            probe(&self.http, node, within.min(probe_timeout)).await.map_err(NoSignOfLife::not_sent)?;
         }
         let within = within.saturating_sub(began.elapsed());
         let may_be_sent_again = request.repeat != Repeat::IfNotApplied;
@@ -366,7 +355,7 @@ impl ClusterClient {
         let probe = ApiRequest::get("/v1/status".to_owned());
         let timeout = if self.nodes.len() > 1 { self.timeout.min(PROBED_TIMEOUT_MAX) } else { self.timeout };
         loop {
-            tokio::time::sleep(timeout / PROBE_AFTER_DIVISOR).await;
+            sleep(timeout / PROBE_AFTER_DIVISOR).await;
             let Ok(reply) = self.http.exchange(node, &probe, timeout / PROBE_TIMEOUT_DIVISOR).await else {
                 return;
             };
@@ -388,15 +377,7 @@ fn outcome_unknown(why: &str) -> CallFailure {
 
 impl Attempts {
     fn beginning(began: BootInstant) -> Attempts {
-        Attempts {
-            node_errors: NodeErrors::default(),
-            began,
-            doubt_since: None,
-            redirects: 0,
-            pauses: 0,
-            probe_timeout: PROBE_TIMEOUT,
-            round: None,
-        }
+        Attempts { node_errors: NodeErrors::default(), began, doubt_since: None, redirects: 0, pauses: 0 }
     }
 
     /// How much of `time_limit` is left for further attempts. After an attempt that may have taken effect, retries must
@@ -574,18 +555,22 @@ impl Attempts {
         AfterAttempt::AskNext(None)
     }
 
-    fn give_up(self, after: Duration, nodes: &[NodeUrl]) -> CallFailure {
+    fn give_up(&self, after: Duration, nodes: &[NodeUrl]) -> CallFailure {
         let after = after.as_millis();
         let node_errors = self.node_errors.in_words(nodes.len());
         let what = if self.doubt_since.is_some() { "no answer" } else { "not done" };
         self.unavailable(format!("{what} within {after} ms: {node_errors}"))
     }
 
-    fn next_pause(&mut self) -> Duration {
+    /// The delay before the next attempt: the one that a node has `asked` for, or else one that grows.
+    fn pause(&mut self, asked: Option<Duration>) -> Duration {
         const DOUBLINGS_MAX: u32 = 5;
+        if let Some(asked) = asked {
+            return asked.min(PAUSE_MAX);
+        }
         let doublings = self.pauses.min(DOUBLINGS_MAX);
         self.pauses += 1;
-        PAUSE_MIN * 2_u32.pow(doublings)
+        PAUSE_MAX.min(PAUSE_MIN * 2_u32.pow(doublings))
     }
 }
 

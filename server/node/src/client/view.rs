@@ -4,11 +4,11 @@ mod checks;
 mod health;
 mod lost_majority;
 mod strangers;
+mod survey;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use futures_util::future::join_all;
 use hyper::StatusCode;
 use serde::de::DeserializeOwned;
 
@@ -21,6 +21,7 @@ use super::url::NodeUrl;
 pub use health::ClusterHealth;
 pub use lost_majority::LostMajority;
 use strangers::{are_of_different_clusters, representative};
+pub use survey::Survey;
 
 /// The answers of all nodes. They were asked at the same time, but answered at different moments. So a difference
 /// between two answers may come from a change in progress.
@@ -88,25 +89,24 @@ impl Membership {
 impl ClusterView {
     /// Asks all these nodes for their status.
     pub async fn of(http: &Http, nodes: &[ReportedPeer], within: Duration) -> ClusterView {
-        let mut view = ClusterView::default();
-        view.add(http, nodes, within).await;
-        view
+        let assemble = |survey: &mut Survey| {
+            let mut view = ClusterView::default();
+            view.add(survey, nodes);
+            view
+        };
+        Survey::new(http, within).settle(assemble).await
     }
 
-    /// Asks these nodes for their status, all at once, and adds each answer or error to the view. If a node with
-    /// another id answers, that is an error for the expected node, and the answer goes to `others`.
-    async fn add(&mut self, http: &Http, nodes: &[ReportedPeer], within: Duration) {
-        let taken = &self.taken;
-        let answers = join_all(nodes.iter().map(|ReportedPeer { url, .. }| async move {
-            if taken.contains(url) {
-                return Err(NoStatus::Failed(format!(
-                    "the process at {url} does not use this node's directory"
-                )));
-            }
-            ask_status(http, url, within).await
-        }));
-        for (node, answer) in nodes.iter().zip(answers.await) {
+    /// Adds the answer or error of each of these nodes to the view. If a node with another id answers, that is an error
+    /// for the expected node, and the answer goes to `others`.
+    fn add(&mut self, survey: &mut Survey, nodes: &[ReportedPeer]) {
+        for node in nodes {
             let ReportedPeer { id, url } = node;
+            let answer = if self.taken.contains(url) {
+                Err(NoStatus::Failed(format!("the process at {url} does not use this node's directory")))
+            } else {
+                survey.status(url)
+            };
             let status = match answer {
                 Ok(status) if status.id == *id => Ok(status),
                 Ok(other) => {
@@ -133,16 +133,24 @@ impl ClusterView {
 
     /// Also asks the members that the caller did not name, because they have joined later.
     #[must_use]
-    pub async fn with_other_members(mut self, http: &Http, within: Duration) -> ClusterView {
+    pub async fn with_other_members(self, http: &Http, within: Duration) -> ClusterView {
+        let assemble = |survey: &mut Survey| {
+            let mut view = self.clone();
+            view.add_other_members(survey);
+            view
+        };
+        Survey::new(http, within).settle(assemble).await
+    }
+
+    fn add_other_members(&mut self, survey: &mut Survey) {
         // The address of a node may not be reachable from behind a proxy.
-        if self.nodes.iter().any(|answer| answer.status.is_ok() && http.is_proxy(&answer.node.url)) {
-            return self;
+        if self.nodes.iter().any(|answer| answer.status.is_ok() && survey.http.is_proxy(&answer.node.url)) {
+            return;
         }
-        let Some(source) = self.best_informed() else { return self };
+        let Some(source) = self.best_informed() else { return };
         let mut missing = source.peers.clone();
         missing.retain(|peer| self.receives_log(&peer.id) && self.node(&peer.id).is_none());
-        self.add(http, &missing, within).await;
-        self
+        self.add(survey, &missing);
     }
 
     /// A node that joins has an empty disk too, but has lost nothing. Until it is accepted, it is not a member, and
@@ -275,7 +283,7 @@ async fn ask_status(http: &Http, node: &NodeUrl, within: Duration) -> Result<Nod
 }
 
 /// Why a node gives no status.
-#[derive(Debug, thiserror::Error)]
+#[derive(Clone, Debug, thiserror::Error)]
 enum NoStatus {
     /// It asks for a token that this client does not have.
     #[error("{0}")]
@@ -328,8 +336,20 @@ async fn ask<T: DeserializeOwned>(
 ///
 /// # Errors
 /// Says for each URL why it did not name them.
-pub async fn nodes_at(http: &Http, urls: &[NodeUrl], within: Duration) -> Result<Vec<ReportedPeer>, String> {
-    let answers = join_all(urls.iter().map(|url| status_of(http, url, within))).await;
+pub async fn nodes_at(survey: &mut Survey, urls: &[NodeUrl]) -> Result<Vec<ReportedPeer>, String> {
+    // The nodes that one URL has named are asked while another URL is still silent.
+    let assemble = |survey: &mut Survey| {
+        let nodes = named_nodes(survey, urls).unwrap_or_default();
+        ClusterView::default().assembled(survey, &nodes, urls)
+    };
+    survey.settle(assemble).await;
+    named_nodes(survey, urls)
+}
+
+/// The nodes that the answers at these URLs have named so far.
+fn named_nodes(survey: &mut Survey, urls: &[NodeUrl]) -> Result<Vec<ReportedPeer>, String> {
+    let answers: Vec<_> = urls.iter().map(|url| survey.status(url).map_err(|why| why.to_string())).collect();
+    let http = &survey.http;
     let found = urls.iter().zip(&answers).filter_map(|(url, answer)| Some((url, answer.as_ref().ok()?)));
     let Some((url, status)) = representative(found.clone()) else {
         return Err(answers.into_iter().filter_map(Result::err).collect::<Vec<_>>().join("; "));

@@ -8,7 +8,7 @@ use mini_raft_node::client::ClusterClient;
 use mini_raft_node::client::kv::{KeyItem, RequestedConsistency, Served};
 use serde_json::{Map, Value, json};
 
-use super::{ConsistencyArg, insert_value, stale};
+use super::{ConsistencyArg, check_length, insert_value, stale};
 use crate::output::pipe;
 use crate::output::text::{harmless, json_text};
 use crate::target::TimedTarget;
@@ -59,6 +59,7 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
+    check_length("prefix", &args.prefix)?;
     let mut client = args.asked.client()?;
     let limit = args.limit.unwrap_or(u64::MAX);
     let status_timeout = args.asked.target.status_timeout();

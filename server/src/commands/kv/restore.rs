@@ -17,7 +17,7 @@ use mini_raft_node::client::{CallFailure, ClusterClient};
 use serde_json::json;
 use tokio::sync::Semaphore;
 
-use super::{KEY_BYTES_MAX, VALUE_BYTES_MAX};
+use super::{VALUE_BYTES_MAX, check_length};
 use crate::output::text::json_text;
 use crate::output::{pipe, progress};
 use crate::target::TimedTarget;
@@ -99,13 +99,13 @@ fn pairs_in(text: &str) -> anyhow::Result<BTreeMap<String, Bytes>> {
 /// Returns the key and the value of an item, unless a cluster would refuse them.
 fn checked_pair(item: KeyItem) -> anyhow::Result<(String, Bytes)> {
     let key = &item.key;
+    check_length("key", key)?;
     let value = item.bytes().with_context(|| format!("the key {key:?} has no value"))?;
     ensure!(
         value.len() as u64 <= VALUE_BYTES_MAX,
         "the value of {key:?} is longer than {VALUE_BYTES_MAX} bytes"
     );
     ensure!(!key.is_empty(), "a key is empty");
-    ensure!(key.len() as u64 <= KEY_BYTES_MAX, "the key {key:?} is longer than {KEY_BYTES_MAX} bytes");
     // A cluster of an earlier version may have such keys.
     let is_dot_segment = key == "." || key == "..";
     ensure!(!is_dot_segment, "no key can be called {key:?} any more: give it another name in the file");

@@ -46,7 +46,8 @@ pub(super) async fn prefer_member(
         // After any other error, the read may still work, or else it reports the cause.
         _ => return Ok(()),
     };
-    let urls = client.nodes().to_vec();
+    let mut urls = client.nodes().to_vec();
+    urls.retain(|url| !client.is_silent(url));
     let within = status_timeout.min(client.timeout());
     let answers = join_all(urls.iter().map(|url| status_of(client.http(), url, within))).await;
     for (url, answer) in urls.iter().zip(answers) {

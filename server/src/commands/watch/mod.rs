@@ -18,8 +18,8 @@ use anyhow::{Context, bail};
 use events::Events;
 use history::SampleHistory;
 use mini_raft_cli::duration;
-use mini_raft_node::client::view::{ClusterHealth, ClusterView};
-use mini_raft_node::client::{Http, ReportedPeer};
+use mini_raft_node::client::ReportedPeer;
+use mini_raft_node::client::view::{ClusterHealth, ClusterView, Survey};
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
@@ -122,7 +122,7 @@ struct ClusterPoll {
 /// Asks the same nodes again and again.
 struct Poller {
     target: ClusterTarget,
-    http: Http,
+    survey: Survey,
     nodes: Vec<ReportedPeer>,
     /// The last view whose links were checked, and when.
     checked: Option<(ClusterView, Instant)>,
@@ -130,18 +130,18 @@ struct Poller {
 
 impl Poller {
     async fn of(target: &ClusterTarget) -> anyhow::Result<Poller> {
-        let http = target.http()?;
-        let nodes = target.nodes(&http, target.status_timeout()).await?;
-        Ok(Poller { nodes, target: target.clone(), http, checked: None })
+        let mut survey = target.survey(&target.http()?);
+        let nodes = target.nodes(&mut survey).await?;
+        Ok(Poller { nodes, target: target.clone(), survey, checked: None })
     }
 
     /// Asks all nodes for their status. If the cluster looks healthy, the slower checks of links and lagging voters
     /// follow. Their results are reused for [`CHECK_INTERVAL`].
     async fn poll(&mut self) -> ClusterPoll {
-        let within = self.target.status_timeout();
+        self.survey.renew();
         let at = Instant::now();
         let wall = SystemTime::now();
-        let mut view = self.target.view_of(&self.http, &self.nodes, within).await;
+        let mut view = self.target.view_of(&mut self.survey, &self.nodes).await;
         if view.health() != ClusterHealth::Healthy {
             // The checks would wait for a silent node, and cannot improve the verdict.
             self.checked = None;
@@ -150,7 +150,7 @@ impl Poller {
         {
             view = view.with_checks_of(earlier);
         } else {
-            view = view.checked(&self.http, within).await;
+            view = view.checked(&mut self.survey).await;
             self.checked = Some((view.clone(), Instant::now()));
         }
         ClusterPoll { view, at, wall }

@@ -1,12 +1,14 @@
 //! The checks that take further requests: the links between the members, and whether they keep up.
 
+use std::collections::HashMap;
 use std::time::Duration;
 
-use futures_util::future::{join, join_all};
+use futures_util::future::join;
 use serde::Deserialize;
+use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
-use super::{ClusterView, NoStatus, NodeAnswer, ask, nodes_at};
+use super::{ClusterView, NoStatus, NodeAnswer, Survey, ask, nodes_at};
 use crate::client::{Http, NodeStatus, NodeUrl, ReportedPeer};
 
 /// How long a node may take to try its links. It may first have to finish that for another client.
@@ -15,15 +17,40 @@ const LINKS_TIMEOUT: Duration = Duration::from_secs(6);
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
 const CATCH_UP_INTERVAL: Duration = Duration::from_millis(100);
 
-#[derive(Deserialize)]
+#[derive(Debug, Deserialize)]
 struct Links {
     links: Vec<Link>,
 }
 
-#[derive(Deserialize)]
+#[derive(Debug, Deserialize)]
 struct Link {
     id: String,
     error: Option<String>,
+}
+
+/// The requests that make nodes connect to their peers.
+#[derive(Debug, Default)]
+pub(super) struct LinkRequests {
+    asked: Vec<NodeUrl>,
+    tasks: JoinSet<(NodeUrl, Result<Links, NoStatus>)>,
+}
+
+impl LinkRequests {
+    /// Asks the running members of this view that were not asked yet.
+    pub(super) fn start(&mut self, http: &Http, view: &ClusterView) {
+        for ReportedPeer { url, .. } in view.nodes_that_try_links() {
+            if self.asked.contains(url) {
+                continue;
+            }
+            self.asked.push(url.clone());
+            let http = http.clone();
+            let url = url.clone();
+            self.tasks.spawn(async move {
+                let links = ask(&http, &url, "/v1/status?links=true", LINKS_TIMEOUT).await;
+                (url, links)
+            });
+        }
+    }
 }
 
 impl ClusterView {
@@ -32,14 +59,18 @@ impl ClusterView {
     /// # Errors
     /// If no node at these URLs answers.
     pub async fn at_urls(http: &Http, urls: &[NodeUrl], within: Duration) -> Result<ClusterView, String> {
-        let nodes = nodes_at(http, urls, within).await?;
-        Ok(ClusterView::default().with_cluster(http, &nodes, urls, within).await.checked(http, within).await)
+        let mut survey = Survey::new(http, within).expecting_checks();
+        let nodes = nodes_at(&mut survey, urls).await?;
+        let view = ClusterView::default().with_cluster(&mut survey, &nodes, urls).await;
+        Ok(view.checked(&mut survey).await)
     }
 
     /// Also checks what no status shows: followers send each other nothing until the leader is gone.
     #[must_use]
-    pub async fn checked(mut self, http: &Http, within: Duration) -> ClusterView {
-        let links = join_all(self.nodes.iter().map(|node| self.broken_links_of(http, node)));
+    pub async fn checked(mut self, survey: &mut Survey) -> ClusterView {
+        let http = &survey.http;
+        let within = survey.within;
+        let links = self.broken_links(http, std::mem::take(&mut survey.links));
         let (links, lagging) = join(links, self.lagging_voters(http, within)).await;
         self.failed_checks.extend([links.concat(), lagging].concat());
         self.try_without_token(http, within).await;
@@ -54,21 +85,30 @@ impl ClusterView {
         self
     }
 
-    /// Asks a node to connect to its peers, and describes each failure.
-    async fn broken_links_of(&self, http: &Http, answer: &NodeAnswer) -> Vec<String> {
-        let ReportedPeer { id: from, url } = &answer.node;
-        if !self.is_running_member(from) || answer.status.as_ref().is_ok_and(NodeStatus::is_of_older_version)
-        {
-            return Vec::new();
-        }
-        let links = match ask(http, url, "/v1/status?links=true", LINKS_TIMEOUT).await {
+    /// Asks the nodes to connect to their peers, and describes the failures of each.
+    async fn broken_links(&self, http: &Http, mut requests: LinkRequests) -> Vec<Vec<String>> {
+        requests.start(http, self);
+        let answers: HashMap<_, _> = requests.tasks.join_all().await.into_iter().collect();
+        self.nodes_that_try_links().map(|node| self.broken_links_of(&node.id, &answers[&node.url])).collect()
+    }
+
+    fn nodes_that_try_links(&self) -> impl Iterator<Item = &ReportedPeer> {
+        let tries = |answer: &&NodeAnswer| {
+            self.is_running_member(&answer.node.id)
+                && !answer.status.as_ref().is_ok_and(NodeStatus::is_of_older_version)
+        };
+        self.nodes.iter().filter(tries).map(|answer| &answer.node)
+    }
+
+    fn broken_links_of(&self, from: &str, answer: &Result<Links, NoStatus>) -> Vec<String> {
+        let links = match answer {
             Ok(Links { links }) => links,
             Err(why) => return vec![format!("{from} does not say whom it reaches: {why}")],
         };
         let mut broken = Vec::new();
         for Link { id: to, error } in links {
             if let Some(error) = error
-                && self.is_running_member(&to)
+                && self.is_running_member(to)
             {
                 broken.push(format!("{from} cannot reach {to}: {error}"));
             }

@@ -2,11 +2,8 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::time::Duration;
 
-use futures_util::future::join_all;
-
-use super::{ClusterView, NoStatus, NodeAnswer, ask_status};
+use super::{ClusterView, NoStatus, NodeAnswer, Survey};
 use crate::client::{Http, NodeStatus, NodeUrl, ReportedPeer};
 
 impl ClusterView {
@@ -18,25 +15,34 @@ impl ClusterView {
     /// Asks these nodes, the other members, and any node that answers at the URLs that the user has `given`.
     #[must_use]
     pub async fn with_cluster(
-        mut self,
-        http: &Http,
+        self,
+        survey: &mut Survey,
         nodes: &[ReportedPeer],
         given: &[NodeUrl],
-        within: Duration,
+    ) -> ClusterView {
+        survey.settle(|survey| self.clone().assembled(survey, nodes, given)).await
+    }
+
+    /// Like [`with_cluster`](Self::with_cluster), from the answers that have come so far.
+    pub(super) fn assembled(
+        mut self,
+        survey: &mut Survey,
+        nodes: &[ReportedPeer],
+        given: &[NodeUrl],
     ) -> ClusterView {
         self.given = given.to_vec();
-        self.add(http, nodes, within).await;
-        self.ask_others(http, given, within).await;
+        self.add(survey, nodes);
+        self.add_others(survey, given);
         let at_given = given.iter().filter_map(|url| self.answers_by_url().find(|(at, _)| *at == url));
         let own = representative(at_given).or_else(|| representative(self.answers_by_url()));
         let Some(own) = own.map(|(_, status)| status.clone()) else { return self };
         self.keep_to_cluster_of(&own);
-        self = self.with_other_members(http, within).await;
+        self.add_other_members(survey);
         self.keep_to_cluster_of(&own);
 
         // Without an identity, only a second leader shows a second cluster.
-        let leaders = self.other_leader_urls(http, &own);
-        self.ask_others(http, &leaders, within).await;
+        let leaders = self.other_leader_urls(&survey.http, &own);
+        self.add_others(survey, &leaders);
         self
     }
 
@@ -110,8 +116,8 @@ impl ClusterView {
         }
     }
 
-    /// Asks at the URLs that were not asked yet, and adds the answers to `others`.
-    async fn ask_others(&mut self, http: &Http, urls: &[NodeUrl], within: Duration) {
+    /// Adds to `others` the answers at those URLs that the view does not have yet.
+    fn add_others(&mut self, survey: &mut Survey, urls: &[NodeUrl]) {
         let mut new: Vec<&NodeUrl> = Vec::new();
         for url in urls {
             if !new.contains(&url)
@@ -120,8 +126,8 @@ impl ClusterView {
                 new.push(url);
             }
         }
-        let answers = join_all(new.iter().map(|url| ask_status(http, url, within))).await;
-        for (url, answer) in new.into_iter().zip(answers) {
+        for url in new {
+            let answer = survey.status(url);
             if let Err(why @ (NoStatus::Unauthorized(_) | NoStatus::Mistrusted(_))) = &answer {
                 self.failed_checks
                     .push(format!("a node that may belong to another cluster runs at {url}: {why}"));
