@@ -138,6 +138,7 @@ fn a_reservation_that_does_not_hold_refuses_the_write_or_ends_the_process() {
                         }
                         apply(&mut storage, step).unwrap_or_else(|error| panic!("{circumstance}: {error}"));
                     }
+                    Some(missing @ WriteError::Missing { .. }) => panic!("{circumstance}: {missing}"),
                     Some(WriteError::Failed { .. }) => {
                         let has_snapshot = |write: &Write| write.snapshot.is_some();
                         let of_snapshot =
