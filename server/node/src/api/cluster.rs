@@ -57,7 +57,8 @@ pub(super) async fn events(
         let after = after.iter().find(|(of, _)| *of == node.id).map(|(_, event)| (*event).to_owned());
         Some((node, after))
     });
-    let parts = recording::live(&app.client_for(&headers), nodes.collect()).map_err(|error| {
+    let identity = app.peer_auth.identity().get().cloned();
+    let parts = recording::live(&app.client_for(&headers), nodes.collect(), identity).map_err(|error| {
         tracing::warn!(%error, "the cluster cannot be followed");
         Problem::not_applied(
             StatusCode::TOO_MANY_REQUESTS,

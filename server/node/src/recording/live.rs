@@ -36,7 +36,7 @@ pub struct LineBatch {
 }
 
 /// Follows these nodes until nothing takes the parts any more. If the id of a line comes with a node, its feed
-/// continues after that line.
+/// continues after that line. The first line names the cluster's `identity`, if it has one.
 ///
 /// This runs on a thread of its own: the lines of a busy cluster must not delay the heartbeats of the node that passes
 /// them on.
@@ -46,13 +46,14 @@ pub struct LineBatch {
 pub fn live(
     http: &Http,
     nodes: Vec<(ReportedPeer, Option<String>)>,
+    identity: Option<String>,
 ) -> std::io::Result<mpsc::Receiver<LineBatch>> {
     let http = http.with_new_connections();
     let (sender, parts) = mpsc::channel(WAITING_MAX);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    std::thread::Builder::new()
-        .name("live".to_owned())
-        .spawn(move || runtime.block_on(async { LiveMerger::new(&http, nodes).run(sender).await }))?;
+    std::thread::Builder::new().name("live".to_owned()).spawn(move || {
+        runtime.block_on(async { LiveMerger::new(&http, nodes, identity).run(sender).await })
+    })?;
     Ok(parts)
 }
 
@@ -71,7 +72,7 @@ struct LiveMerger {
 impl LiveMerger {
     /// Begins to follow these nodes, each after the line with the given id. The recording's clock starts [`LOOKBACK`]
     /// in the past, so that the lines which a reader has missed get times too.
-    fn new(http: &Http, nodes: Vec<(ReportedPeer, Option<String>)>) -> LiveMerger {
+    fn new(http: &Http, nodes: Vec<(ReportedPeer, Option<String>)>, identity: Option<String>) -> LiveMerger {
         let ids: Vec<String> = nodes.iter().map(|(node, _)| node.id.clone()).collect();
         let now = Instant::now();
         // If there is no such moment, the machine has not run for that long, and no reader can have missed so much.
@@ -81,7 +82,8 @@ impl LiveMerger {
         let began_ms = wall.saturating_sub(now - zero).as_millis() as u64;
         let named: Vec<serde_json::Value> =
             nodes.iter().map(|(node, _)| json!({ "id": node.id, "url": node.url })).collect();
-        let start_line = start(&json!({ "nodes": named, "began_ms": began_ms, "unknown": UNKNOWN }));
+        let start_line =
+            start(&json!({ "nodes": named, "began_ms": began_ms, "identity": identity, "unknown": UNKNOWN }));
         let last: Vec<Option<String>> = nodes.iter().map(|(_, last)| last.clone()).collect();
         let mut merger = Merger::new(ids.len());
         merger.resume((now - zero).as_micros() as u64, &last);

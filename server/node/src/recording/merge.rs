@@ -34,8 +34,9 @@ pub(super) enum MergedKind {
     Line { heard: TimedLine, message: Option<(u64, bool)> },
     /// The process ended: another one has replaced it, or nothing listens at its address any more.
     Crash { term: u64 },
-    /// The node does not answer any more, but its process is there. Its last sign of life was `silent_us` earlier.
-    Pause { term: u64, silent_us: u64 },
+    /// The node does not answer any more, but its process is there. Its last sign of life was `silent_us` earlier,
+    /// which is unknown if it has given none since a break.
+    Pause { term: u64, silent_us: Option<u64> },
     /// The node answers again.
     Resume { term: u64 },
 }
@@ -171,14 +172,14 @@ impl Merger {
 
     /// Returns the pause of a node that has given no sign of life for long.
     fn next_pause(&mut self, until_us: u64) -> Option<MergedEvent> {
-        let pause_at =
-            |queue: &LineQueue| queue.last_us.max(queue.answered_us).max(self.began_us) + SILENCE_US;
+        let alive_at = |queue: &LineQueue| queue.last_us.max(queue.answered_us);
+        let pause_at = |queue: &LineQueue| alive_at(queue).max(self.began_us) + SILENCE_US;
         let node = self.queues.iter().position(|queue| {
             queue.is_running() && queue.waiting.is_empty() && !queue.is_paused && pause_at(queue) <= until_us
         })?;
         let queue = &mut self.queues[node];
         self.now_us = self.now_us.max(pause_at(queue));
-        let silent_us = self.now_us - pause_at(queue) + SILENCE_US;
+        let silent_us = (alive_at(queue) >= self.began_us).then(|| self.now_us - alive_at(queue));
         queue.is_paused = true;
         Some(MergedEvent { t_us: self.now_us, node, what: MergedKind::Pause { term: queue.term, silent_us } })
     }
@@ -408,6 +409,17 @@ mod tests {
         assert_eq!(
             super::super::trace::text_of("node-0", pause),
             r#"{"t_us":1900000,"ev":"pause","node":"node-0","term":1,"silent_us":1899900}"#
+        );
+    }
+
+    #[test]
+    fn a_silence_that_began_during_a_break_has_no_length() {
+        let mut merger = Merger::new(1);
+        merger.resume(6_000_000, &[Some("0.1".to_owned())]);
+        let pause = merger.next(8_000_000).expect("the node is silent");
+        assert_eq!(
+            super::super::trace::text_of("node-0", pause),
+            r#"{"t_us":7500000,"ev":"pause","node":"node-0","term":0}"#
         );
     }
 

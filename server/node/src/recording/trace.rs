@@ -18,6 +18,7 @@ pub(super) const UNKNOWN: &[&str] = &[
     "what happened on a node before its first line is known only from its view",
     "a message that is not delivered was lost, or was under way at the end, or arrived where nobody listened",
     "what a process did last before it was killed may be missing",
+    "cut links are not recorded, and a file of `mini-raft record` has no pauses",
     "clients are not seen: there is no invoke and no return",
 ];
 
@@ -124,7 +125,8 @@ pub(super) fn text_of(node: &str, event: MergedEvent) -> String {
     let process_event = |ev, term| format!(r#"{{"t_us":{t_us},"ev":"{ev}","node":"{node}","term":{term}}}"#);
     let (heard, message) = match what {
         MergedKind::Crash { term } => return process_event("crash", term),
-        MergedKind::Pause { term, silent_us } => {
+        MergedKind::Pause { term, silent_us: None } => return process_event("pause", term),
+        MergedKind::Pause { term, silent_us: Some(silent_us) } => {
             return format!(
                 r#"{{"t_us":{t_us},"ev":"pause","node":"{node}","term":{term},"silent_us":{silent_us}}}"#
             );

@@ -24,7 +24,7 @@ pub enum Health {
     NoMajority,
     /// The log and data of this real node are unknown.
     Untracked(NodeId),
-    /// A real node has not reported which links it has cut.
+    /// A real node has not reported which links it has cut, or this is a recording, which has no cuts.
     UnknownCuts,
 }
 

@@ -46,6 +46,23 @@ pub struct UserRequest<'a> {
     pub has_ended_late: bool,
 }
 
+impl<'a> UserRequest<'a> {
+    /// Returns a request to a real cluster that no event of the run tells yet. Its number is beyond those of all events.
+    pub(crate) fn outside_run(count: u32, request: Request<'a>, took: Micros, index: Option<Index>) -> Self {
+        let number = u64::MAX - u64::from(u32::MAX - count);
+        UserRequest {
+            number,
+            last_event: number,
+            request,
+            began_at: Micros::MAX,
+            took,
+            index,
+            queued: 0,
+            has_ended_late: false,
+        }
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Progress<'a> {
     LooksForLeader,

@@ -59,7 +59,7 @@ use self::faq_story::Story;
 pub use self::faq_story::StoryPosition;
 pub use self::library::Library;
 pub use self::live::LiveCluster;
-pub(crate) use self::live::Observation;
+pub(crate) use self::live::{Change, LinkChange, Observation};
 pub use self::message_log::{EXAMPLE as EXAMPLE_LOG, LogLoader};
 use self::odds::OddsState;
 pub use self::outbox::{ClusterRequest, Download, Outbox, WorkerTask};

@@ -11,6 +11,8 @@ pub struct Outbox {
     pub requests: Vec<ClusterRequest>,
     /// Whether the stream of the live cluster is to continue with a fresh `view` of each node.
     pub wants_fresh_views: bool,
+    /// Whether that stream is to begin again, as for a page that knows none of the nodes.
+    pub wants_new_stream: bool,
     /// The logs of a link, as a text for their dialog. If it is empty, the dialog opens with the text that it has.
     pub typed_logs: Option<String>,
     /// Whether a link asks for the list of common questions.

@@ -20,6 +20,11 @@ use crate::text::labels::plain_words;
 use crate::tr;
 
 impl PageSession {
+    /// Whether links that look whole at the present moment may be cut. A recording has no cuts at all.
+    pub fn has_unknown_cuts(&self) -> bool {
+        self.source() == RunSource::Recording || self.live.has_unknown_cuts(self.run().now())
+    }
+
     /// The run on the screen.
     pub fn run(&self) -> &ActiveRun {
         &self.player.run

@@ -8,6 +8,7 @@ use mini_raft_core::scenario::{Mistakes, Scenario};
 use mini_raft_core::sim::{Record, Setup};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
+use serde_json::Value;
 
 use super::player::{Destination, Handover, NoticeView, Player, Tone};
 use super::run::ActiveRun;
@@ -129,7 +130,9 @@ impl PendingRecording {
         let end = rest.find('\n').unwrap_or(rest.len());
         let line = rest[..end].trim_end();
         self.line += 1;
-        if !line.is_empty() {
+        // A full disk or a broken download may end the file within a line.
+        let is_cut_off = end == rest.len() && serde_json::from_str::<Value>(line).is_err();
+        if !line.is_empty() && !is_cut_off {
             self.reader.line(line).map_err(|problem| format!("line {}: {problem}", self.line))?;
         }
         self.at = (self.at + end + 1).min(self.text.len());
@@ -195,7 +198,7 @@ fn open_simulated(name: &str, read: Result<Simulated, Mistakes>, player: &mut Pl
     ));
 }
 
-/// Plays a recording that has been read, and says so if a part of it is missing.
+/// Plays a recording that has been read, and says what it lacks.
 fn show_recording(mut run: ActiveRun, recording: &PendingRecording, player: &mut Player) {
     let PendingRecording { name, reader, at, text, .. } = recording;
     let record = reader.record();
@@ -209,5 +212,6 @@ fn show_recording(mut run: ActiveRun, recording: &PendingRecording, player: &mut
     } else if !reader.has_ended() {
         details.push(text::record::CUT_SHORT.to_owned());
     }
+    details.push(text::record::NOT_RECORDED.to_owned());
     player.notices.show(NoticeView::with_english_lines(Tone::Plain, text::share::file_opened(name), details));
 }

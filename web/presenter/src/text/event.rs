@@ -407,7 +407,7 @@ fn targets(nodes: &[Target]) -> String {
 pub fn outcome(returned: &Outcome) -> String {
     match returned {
         Outcome::Done => tr!("outcome" => "done"),
-        Outcome::Value(Some(value)) => tr!("the value is “{value}”"),
+        Outcome::Value(Some(value)) => tr!("the value is “{value}”", value = super::excerpt(value)),
         Outcome::Value(None) => tr!("there is no such key"),
         Outcome::Swapped(true) => tr!("the value was as expected, so the new one is set"),
         Outcome::Swapped(false) => tr!("the value was not as expected, so nothing changes"),

@@ -298,6 +298,15 @@ pub fn op(op: &Op) -> String {
     }
 }
 
+/// Returns the beginning of a value that was read, for a sentence. A real cluster may have a megabyte.
+fn excerpt(value: &str) -> String {
+    const LETTERS_MAX: usize = 40;
+    match value.char_indices().nth(LETTERS_MAX) {
+        Some((end, _)) => format!("{}…", &value[..end]),
+        None => value.to_owned(),
+    }
+}
+
 /// Describes the content of a log entry in a few characters: `no-op`, `city = Oslo`.
 pub fn payload_label(payload: &Payload) -> String {
     match payload {

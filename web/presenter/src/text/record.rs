@@ -17,6 +17,9 @@ pub const PLAYED_OTHERWISE: &str =
 pub const SAME: &str = "You see a new run of its scenario, with the same events, byte for byte.";
 /// Notice about a trace that is too long for this comparison.
 pub const NOT_COMPARED: &str = "You see a new run of its scenario. The file is too long to compare the two.";
+/// Says what a recording draws wrongly.
+pub const NOT_RECORDED: &str =
+    "Cut links and pauses are not recorded: every link is drawn as whole, and a paused node as running.";
 /// The reason why actions are impossible in a recording.
 pub const READ_ONLY: Phrase = phrase!("This is a recording of real nodes: what happened cannot be changed.");
 /// The reason why a recording has no odds: its future cannot be simulated.
@@ -38,6 +41,7 @@ pub fn about(nodes: u64, until: Micros) -> String {
         _ => format!("A recording of a real cluster of {nodes} nodes, {length} long."),
     };
     format!(
-        "{what} What happened cannot be changed. Timers, clocks, clients and the network's settings are unknown."
+        "{what} What happened cannot be changed. Timers, clocks, clients and the network's settings are unknown. \
+         {NOT_RECORDED}"
     )
 }

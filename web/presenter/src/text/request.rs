@@ -5,7 +5,7 @@ use mini_raft_core::sim::event::ClientError;
 use mini_raft_course::experiments::CLIENTS;
 
 use super::statement::change;
-use super::{listed, outcome, span};
+use super::{excerpt, listed, outcome, span};
 use crate::analysis::requests::{Flaw, Progress, Request, UserRequest};
 use crate::{tr, trn};
 
@@ -59,7 +59,7 @@ fn answered(op: &Op, returned: &Outcome, of: &UserRequest) -> String {
     match returned {
         Outcome::Done => tr!("done by {server} at index {index} in {took}"),
         Outcome::Value(Some(value)) => {
-            tr!("{key} is “{value}”, read by {server} at index {index} in {took}")
+            tr!("{key} is “{value}”, read by {server} at index {index} in {took}", value = excerpt(value))
         }
         Outcome::Value(None) => tr!("there is no {key}, read by {server} at index {index} in {took}"),
         other => tr!("{outcome}; decided by {server} at index {index} in {took}", outcome = outcome(other)),
@@ -70,7 +70,7 @@ fn answered(op: &Op, returned: &Outcome, of: &UserRequest) -> String {
 pub fn answer(request: &Request) -> String {
     let clause = match (request.progress, request.server) {
         (Progress::Ended(Ok(returned)), Some(server)) => match returned {
-            Outcome::Value(Some(value)) => tr!("{server} answers “{value}”"),
+            Outcome::Value(Some(value)) => tr!("{server} answers “{value}”", value = excerpt(value)),
             Outcome::Value(None) => tr!("{server} answers that there is no such key"),
             Outcome::Swapped(false) => {
                 tr!("{server} answers that the value was not as expected; nothing changes")

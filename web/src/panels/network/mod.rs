@@ -13,12 +13,15 @@ use super::settings::Settings;
 use crate::state::{Refresh, use_dispatcher, use_run};
 use crate::ui::{LinkSliders, Show, Term, explained, sentence};
 
+const UNKNOWN_CUTS: &str = "Which links are cut at this moment was not recorded.";
+
 /// The panel. Only a simulation has sliders and settings, and a recording cannot get another node.
 #[component]
 pub fn Network() -> impl IntoView {
     let run = use_run();
     let view = run.view(Refresh::Event, |session| network_view(session.world()));
     let source = run.view(Refresh::Event, PageSession::source);
+    let has_unknown_cuts = run.view(Refresh::Event, PageSession::has_unknown_cuts);
     let is_simulated = move || source.get() == RunSource::Simulation;
     view! {
         <div class="network">
@@ -30,7 +33,7 @@ pub fn Network() -> impl IntoView {
                         <LinkSliders link=None values=Signal::derive(move || view.read().links)/>
                     </div>
                 </Show>
-                <p class="note">{move || exceptions(&view.read())}</p>
+                <p class="note">{move || if has_unknown_cuts.get() { UNKNOWN_CUTS.to_owned() } else { exceptions(&view.read()) }}</p>
                 <p class="note" hidden=is_simulated>
                     {explained("The latencies, losses and timers of real nodes are not known here, and cannot be set.")}
                 </p>

@@ -125,6 +125,10 @@ impl<'a, 'w> Teller<'a, 'w> {
 
     /// A recording may have the new role of a server without the event that changed it.
     fn observe_state(&mut self, node: NodeId, seen: &Sight, event: &'a Event) {
+        // A server that reports its state runs, even if the end of its pause is missing.
+        if let Some(leader) = self.leaders.iter_mut().find(|leader| leader.node == node) {
+            leader.is_paused = false;
+        }
         if seen.role == RoleName::Leader {
             self.ensure_leadership(node, event);
         } else if self.leaders.iter().any(|leader| leader.node == node) {

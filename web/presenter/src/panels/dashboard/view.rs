@@ -66,7 +66,7 @@ pub fn health_words(health: Health) -> (&'static str, &'static str, String) {
         Health::Untracked(node) => {
             return ("unknown", "Unknown", format!("the page has lost track of {node}"));
         }
-        Health::UnknownCuts => ("unknown", "Unknown", "a node has not reported which of its links are cut"),
+        Health::UnknownCuts => ("unknown", "Unknown", "the page does not know which links are cut"),
         Health::NoLeader => ("no-leader", "No working leader", "an election is under way, or about to begin"),
         Health::TooSlow(slow) => {
             let votes = slow.round_trip.as_millis_f64();
@@ -246,10 +246,10 @@ fn spark(values: impl Iterator<Item = f64>) -> String {
     points.collect::<Vec<_>>().join(" ")
 }
 
-/// Like [`overview`], but without a verdict on a live cluster whose links are unknown.
+/// Like [`overview`], but without a verdict on a real cluster whose links are unknown.
 pub fn shown_overview(session: &PageSession) -> Overview {
     let mut overview = overview(session.analysis());
-    if session.live.has_unknown_cuts(session.run().now()) {
+    if session.has_unknown_cuts() {
         overview.health = Health::UnknownCuts;
     }
     overview

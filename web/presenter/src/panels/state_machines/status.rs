@@ -35,7 +35,11 @@ pub struct FormStatus {
 pub fn form_status(session: &PageSession) -> FormStatus {
     let analysis = session.analysis();
     let screen = session.screen();
-    let Some(latest) = analysis.user_requests().next() else { return FormStatus::default() };
+    let latest = match session.live.requests_in_silence(&session.player) {
+        Some(unrecorded) => unrecorded.first().copied(),
+        None => analysis.user_requests().next(),
+    };
+    let Some(latest) = latest else { return FormStatus::default() };
     let view = request_view(latest);
     let mut status = FormStatus {
         state: Some(view.state),

@@ -152,7 +152,11 @@ impl RequestState {
 }
 
 pub fn state_view(session: &PageSession) -> MachinesView {
-    MachinesView { requests: requests(session.analysis()), ..state_view_of(session.world()) }
+    let requests = match session.live.requests_in_silence(&session.player) {
+        Some(unrecorded) => unrecorded.into_iter().take(REQUESTS_MAX).map(request_view).collect(),
+        None => requests(session.analysis()),
+    };
+    MachinesView { requests, ..state_view_of(session.world()) }
 }
 
 /// Returns the user's latest requests and their results, the newest first.

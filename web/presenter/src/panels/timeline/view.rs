@@ -118,16 +118,33 @@ pub fn timeline(session: &PageSession) -> TimelineView {
     let now_us = session.world().now().0;
     let followed_us = session.view_options.timeline_follows.then_some(now_us);
     let (from_us, to_us) = span(session.view_options.timeline_window, whole_us, followed_us);
-    TimelineView {
+    let mut view = TimelineView {
         is_whole: (from_us, to_us) == (0, whole_us),
         hides_present: !(from_us..=to_us).contains(&now_us),
         branches: branch_views(branches),
         names: session.names(),
         can_undo: branches.can_undo() || session.run().undo_leaves_run() || session.refused_move().is_some(),
         can_redo: branches.can_redo() || session.run().redo_leaves_run(),
-        gaps: session.live.gaps().iter().map(|(from, to)| (from.0, to.0)).collect(),
+        gaps: session.live.gaps().iter().map(|gap| (gap.from.0, gap.until.0)).collect(),
         ..timeline_of(session.run().timeline_summary(), (from_us, to_us), present.end())
+    };
+    for &gap in &view.gaps {
+        leave_out(gap, &mut view.leaderships);
     }
+    view
+}
+
+/// Removes a period from the leaderships, because the page does not know who has led in it.
+fn leave_out((from_us, to_us): (u64, u64), leaderships: &mut Vec<LeadershipView>) {
+    let mut later = Vec::new();
+    leaderships.retain_mut(|leadership| {
+        if leadership.to_us > to_us {
+            later.push(LeadershipView { from_us: leadership.from_us.max(to_us), ..*leadership });
+        }
+        leadership.to_us = leadership.to_us.min(from_us);
+        leadership.from_us <= from_us
+    });
+    leaderships.append(&mut later);
 }
 
 /// Returns the minimum span for a run that has just begun: one and a half times the time of its scenario's last step,

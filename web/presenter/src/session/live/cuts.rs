@@ -21,8 +21,8 @@ pub(super) struct Cuts {
     nodes: BTreeMap<NodeId, NodeCuts>,
     /// The moments at which the cuts of all nodes became known (true), or unknown again, in order.
     knowledge: Vec<(Micros, bool)>,
-    /// Whether a node whose cuts were unknown has reported some since the record was last brought up to date.
-    has_old_cuts: bool,
+    /// Whether a node whose cuts were unknown has reported a change since the record was last brought up to date.
+    has_old_changes: bool,
 }
 
 /// The cuts of one process.
@@ -43,8 +43,8 @@ pub(super) struct Directions {
     pub(super) incoming: bool,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum LinkChange {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum LinkChange {
     Cut,
     Heal,
 }
@@ -82,7 +82,7 @@ impl Cuts {
         let reported = cuts_in_status(answer);
         let was_reported = std::mem::replace(&mut cuts.is_reported, reported.is_some());
         if let Some(by_peer) = reported {
-            self.has_old_cuts |= !was_reported && !by_peer.is_empty();
+            self.has_old_changes |= !was_reported && by_peer != cuts.by_peer;
             cuts.by_peer = by_peer;
         }
     }
@@ -114,16 +114,20 @@ impl Cuts {
         let links = reader.world().network().links();
         let links: Vec<_> = links.map(|(from, to, link)| (from, to, link.cut)).collect();
         let mut added = Vec::new();
+        let mut healed = Vec::new();
         for (from, to, was_cut) in links {
             let is_cut = self.of(from, to).outgoing || self.of(to, from).incoming;
             reader.set_cut(from, to, is_cut);
             if is_cut && !was_cut {
                 added.push((from, to));
+            } else if was_cut && !is_cut {
+                healed.push((from, to));
             }
         }
         let now = reader.record().until();
-        if std::mem::take(&mut self.has_old_cuts) {
-            observations.add_old_cuts(added, now);
+        if std::mem::take(&mut self.has_old_changes) {
+            observations.add_old_links(LinkChange::Cut, added, now);
+            observations.add_old_links(LinkChange::Heal, healed, now);
         }
         let is_reported = |id| self.nodes.get(&id).is_some_and(|cuts| cuts.is_reported);
         let are_known = !self.nodes.is_empty() && running(reader.world()).all(is_reported);

@@ -3,6 +3,8 @@
 
 mod cuts;
 mod fresh_views;
+mod gaps;
+mod identity;
 mod observations;
 mod requests;
 mod writes;
@@ -11,11 +13,16 @@ use std::sync::Arc;
 
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::replay::Reader;
+use mini_raft_core::sim::{Machine, World};
 use mini_raft_core::time::Micros;
 use serde_json::Value;
 
 use self::cuts::Cuts;
+pub(crate) use self::cuts::LinkChange;
 use self::fresh_views::FreshViews;
+use self::gaps::Gaps;
+pub(crate) use self::gaps::{Change, Gap};
+use self::identity::Identity;
 pub(crate) use self::observations::Observation;
 use self::observations::Observations;
 use self::requests::Requests;
@@ -24,6 +31,7 @@ use super::outbox::Outbox;
 use super::player::{Destination, Player};
 use super::recording::{play_recording, run_of};
 use super::run::ActiveRun;
+use crate::analysis::requests::UserRequest;
 use crate::cluster_view::run_source::RunSource;
 use crate::msg::{ClusterMsg, LiveMsg, Outage, Place};
 use crate::text;
@@ -36,8 +44,8 @@ const BEHIND_MAX: Micros = Micros::from_millis(400);
 const FEED_DELAY: Micros = Micros::from_millis(80);
 /// Maximum time at the beginning in which the session waits for all nodes to report their state.
 const BEGINNING_MAX: Micros = Micros::from_millis(2_000);
-/// Minimum length of a gap in the record. Shorter ones are ignored.
-pub(super) const GAP_MIN: Micros = Micros::from_millis(700);
+/// Time without lines after which the record counts as standing still.
+const STANDSTILL: Micros = Micros::from_millis(300);
 /// Maximum number of events in the record. Beyond it, the oldest [`EVENTS_FORGOTTEN`] are removed.
 const EVENTS_MAX: u64 = 300_000;
 const EVENTS_FORGOTTEN: u64 = 50_000;
@@ -60,10 +68,10 @@ struct Feed {
     outage: Option<Outage>,
     /// Whether the page can crash, pause and isolate the nodes.
     chaos: bool,
-    /// Real time since the last lines arrived or the connection was lost, in microseconds.
+    /// Real time since the last lines arrived, in microseconds.
     silent_us: u64,
-    /// The gaps in the record, in order: their first and last moments.
-    gaps: Vec<(Micros, Micros)>,
+    gaps: Gaps,
+    identity: Identity,
     /// Whether the session still waits for all nodes to report their state.
     is_beginning: bool,
     /// The id of the run that shows these events, once the first ones have arrived.
@@ -89,13 +97,19 @@ impl LiveCluster {
     }
 
     /// The gaps in the record of the watched cluster.
-    pub fn gaps(&self) -> &[(Micros, Micros)] {
-        self.feed.as_ref().map_or(&[], |feed| &feed.gaps)
+    pub(crate) fn gaps(&self) -> &[Gap] {
+        self.feed.as_ref().map_or(&[], |feed| &feed.gaps.all)
     }
 
     /// Whether this moment is in a gap of the record.
     pub fn is_in_gap(&self, at: Micros) -> bool {
-        self.gaps().iter().any(|(from, to)| (*from..*to).contains(&at))
+        self.gaps().iter().any(|gap| (gap.from..gap.until).contains(&at))
+    }
+
+    /// The user's latest requests, the newest first, while the present lacks them because no lines arrive.
+    pub(crate) fn requests_in_silence(&self, player: &Player) -> Option<Vec<UserRequest<'_>>> {
+        let feed = self.feed.as_ref()?;
+        (feed.is_silent() && player.playback.follows_live).then(|| self.requests.operations())
     }
 
     /// Whether the connection to the watched cluster is lost.
@@ -113,8 +127,7 @@ impl LiveCluster {
         let Some(feed) = self.feed.as_ref().filter(|feed| feed.run_id == Some(run.id())) else {
             return Vec::new();
         };
-        let closed = feed.gaps.iter().filter(|(_, until)| *until < Micros::MAX);
-        let gaps = closed.map(|&(from, until)| (from, Observation::Gap { until }));
+        let gaps = feed.gaps.all.iter().map(|gap| (gap.from, Observation::Gap(gap.clone())));
         gaps.chain(feed.observations.0.iter().cloned()).collect()
     }
 
@@ -128,8 +141,7 @@ impl LiveCluster {
         let Some(feed) = self.feed.as_ref().filter(|feed| feed.outage.is_some()) else { return Vec::new() };
         let mut others = Vec::new();
         for source in feed.reader.sources() {
-            let is_running = run.world().machine(source.id).is_some_and(|machine| machine.node().is_some());
-            if is_running && source.id.to_string() != feed.node {
+            if is_up(run.world(), source.id) && source.id.to_string() != feed.node {
                 others.push((source.id.0, source.url.clone()));
             }
         }
@@ -156,16 +168,25 @@ impl LiveCluster {
         match (msg, &mut self.feed) {
             (LiveMsg::Connect { by, chaos }, feed) => {
                 *feed = Some(Feed::new(by, chaos));
+                self.requests.forget_all();
                 player.playback.follows_live = true;
             }
             (LiveMsg::Lines(lines), Some(feed)) => {
+                if let Some(why) = feed.identity.check(&lines, &feed.reader) {
+                    *feed = Feed::new(feed.node.clone(), feed.chaos);
+                    feed.observations.0.push((Micros::ZERO, why));
+                    self.requests.forget_all();
+                    player.playback.follows_live = true;
+                    // This stream tells what has become of the processes of the old record.
+                    outbox.wants_new_stream = true;
+                    return;
+                }
                 feed.receive(&lines, player);
                 outbox.requests.extend(self.requests.poll_statuses(feed));
                 outbox.wants_fresh_views |= feed.fresh_views.take_due(&feed.reader);
             }
             (LiveMsg::Lost(outage), Some(feed)) => {
                 feed.outage = Some(outage);
-                feed.silent_us = 0;
                 feed.cuts.on_outage();
             }
             (LiveMsg::Lines(_) | LiveMsg::Lost(_), None) => {}
@@ -214,7 +235,9 @@ impl LiveCluster {
     /// Notes that this much real time has passed. Jumps forward if playback follows the cluster and is too far behind.
     pub(super) fn keep_up(&mut self, wall_ms: f64, player: &mut Player) {
         let Some(feed) = &mut self.feed else { return };
+        let was_silent = feed.is_silent();
         feed.silent_us += (wall_ms * 1_000.0) as u64;
+        player.revision += u64::from(feed.is_silent() != was_silent);
         if player.playback.follows_live
             && let Some(until) = recorded_until(&player.run)
             && player.run.now() + BEHIND_MAX < until
@@ -232,7 +255,8 @@ impl Feed {
             outage: None,
             chaos,
             silent_us: 0,
-            gaps: Vec::new(),
+            gaps: Gaps::default(),
+            identity: Identity::default(),
             is_beginning: true,
             run_id: None,
             writes: CommittedWrites::default(),
@@ -247,13 +271,15 @@ impl Feed {
         self.reader.record().until() + FEED_DELAY + Micros(self.silent_us)
     }
 
+    fn is_silent(&self) -> bool {
+        self.outage.is_some() || Micros(self.silent_us) > STANDSTILL
+    }
+
     /// Processes lines of the cluster's event stream.
     fn receive(&mut self, lines: &str, player: &mut Player) {
-        // A record has a fixed set of nodes, so a new one begins when a node has joined or moved.
-        if let Some(joined) = self.joined_nodes(lines) {
-            *self = Feed::new(self.node.clone(), self.chaos);
-            self.observations.0.push((Micros::ZERO, Observation::NewRecord { joined }));
-            player.playback.follows_live = true;
+        // Lines of the stream that a new record has left may still be on their way.
+        if self.reader.sources().is_empty() && !is_event(lines, "start") {
+            return;
         }
         // A refusal may say that a node is unreachable, or lacks a flag. That ends when the node is back.
         let has_reconnected = self.outage.take().is_some();
@@ -262,9 +288,18 @@ impl Feed {
         }
         self.silent_us = 0;
         let was_empty = self.reader.record().next() == 0;
+        if self.gaps.begin_before(lines, &mut self.reader) {
+            self.cuts.on_outage();
+        }
         let mut error = None;
         for line in lines.lines() {
             let is_first_view = self.is_first_view(line);
+            // A new stream does not know that a silent node has crashed before.
+            let is_known_crash = is_event(line, "pause")
+                && node_of(line).is_some_and(|node| !is_up(self.reader.world(), node));
+            if is_known_crash {
+                continue;
+            }
             if let Err(problem) = self.reader.line(line) {
                 error = Some(problem);
                 // Without this line, the node's later ones would give a wrong picture.
@@ -277,8 +312,10 @@ impl Feed {
             {
                 self.cuts.on_crash(node);
             }
-            self.update_gaps(line);
-            self.observations.observe(line, is_first_view, &self.reader);
+            if !self.gaps.is_catching_up() {
+                self.observations.observe(line, is_first_view, &self.reader);
+            }
+            self.gaps.observe(line, &self.reader);
             self.writes.observe(line, self.reader.record().until());
         }
         self.cuts.record(&mut self.reader, &mut self.observations);
@@ -307,47 +344,12 @@ impl Feed {
         }
     }
 
-    /// Returns the new nodes, if these lines start a stream of other nodes or addresses than the record has.
-    fn joined_nodes(&self, lines: &str) -> Option<Vec<NodeId>> {
-        let start = lines.lines().next().filter(|line| is_event(line, "start"))?;
-        let mut reader = Reader::new();
-        reader.line(start).ok()?;
-        let known = self.reader.sources();
-        if known.is_empty() || reader.sources() == known {
-            return None;
-        }
-        let named = reader.sources().iter().map(|source| source.id);
-        Some(named.filter(|id| known.iter().all(|source| source.id != *id)).collect())
-    }
-
     /// Whether this line is the state of a node that the record knows nothing of.
     fn is_first_view(&self, line: &str) -> bool {
         is_event(line, "view")
             && node_of(line)
                 .and_then(|node| self.reader.world().machine(node))
                 .is_some_and(|machine| machine.boots() == 0)
-    }
-
-    /// Updates the list of gaps. After an interruption, the stream begins again with the line `start`.
-    ///
-    /// A gap ends at `Micros::MAX` until the first event after it has arrived. A crash does not end it: the stream
-    /// infers that, and gives it the earliest time that it has.
-    fn update_gaps(&mut self, line: &str) {
-        let until = self.reader.record().until();
-        if is_event(line, "start") && until > Micros::ZERO {
-            self.gaps.push((until, Micros::MAX));
-        }
-        if let Some((from, to)) = self.gaps.last_mut()
-            && *to == Micros::MAX
-            && until > *from
-            && !is_event(line, "crash")
-        {
-            *to = until;
-            if until < *from + GAP_MIN {
-                // The stream has continued almost where it was interrupted.
-                self.gaps.pop();
-            }
-        }
     }
 
     /// Lets the record begin when all nodes have reported their state. They do so one after the other, and a busy node
@@ -371,6 +373,16 @@ fn is_event(line: &str, kind: &str) -> bool {
 fn node_of(line: &str) -> Option<NodeId> {
     let event: Value = serde_json::from_str(line).ok()?;
     event["node"].as_str()?.parse().ok()
+}
+
+fn number_of(line: &str, field: &str) -> Option<u64> {
+    let event: Value = serde_json::from_str(line).ok()?;
+    event[field].as_u64()
+}
+
+/// Whether the node has a process, which may be paused.
+fn is_up(world: &World, node: NodeId) -> bool {
+    world.machine(node).and_then(Machine::node).is_some()
 }
 
 /// Adds new events to the timeline while the user looks at the past.

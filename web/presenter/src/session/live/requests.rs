@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use super::Feed;
 use super::cuts::{CutRequest, Directions, LinkChange};
+use crate::analysis::requests::{Progress, Request, UserRequest};
 use crate::msg::{ClusterMsg, ClusterReply, MemberChange, YOU};
 use crate::session::outbox::ClusterRequest;
 use crate::session::player::Notices;
@@ -23,6 +24,9 @@ const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'
 /// How long a node stays paused, in milliseconds.
 const PAUSE_MS: u32 = 5_000;
 
+/// Number of ended operations that are kept. The page lists no more.
+const ENDED_MAX: usize = 4;
+
 /// The status of a reply if no HTTP response has arrived.
 const NO_RESPONSE: u16 = 0;
 const TEMPORARY_REDIRECT: u16 = 307;
@@ -31,11 +35,21 @@ const NOT_FOUND: u16 = 404;
 const PRECONDITION_FAILED: u16 = 412;
 const GATEWAY_TIMEOUT: u16 = 504;
 
-/// The user's requests that wait for an answer.
+/// The user's requests.
 #[derive(Default)]
 pub(super) struct Requests {
     last_number: u32,
     pending: Vec<(u32, RequestEffect)>,
+    /// The latest operations that have ended. The record gets them only with the next lines of the cluster.
+    ended: Vec<EndedOperation>,
+}
+
+struct EndedOperation {
+    number: u32,
+    op: Op,
+    result: Result<Outcome, ClientError>,
+    served_by: Option<(NodeId, Index)>,
+    took: Micros,
 }
 
 /// What a request does, as far as the page needs to know when the answer arrives.
@@ -117,6 +131,31 @@ impl Requests {
         })
     }
 
+    /// Forgets the requests that belong to an earlier record.
+    pub(super) fn forget_all(&mut self) {
+        self.pending.clear();
+        self.ended.clear();
+    }
+
+    /// Returns the open operations and the latest ended ones, the newest first.
+    pub(super) fn operations(&self) -> Vec<UserRequest<'_>> {
+        let mut operations = Vec::new();
+        for (number, effect) in &self.pending {
+            if let RequestEffect::Operation(op, _) = effect {
+                let request = Request { op, server: None, progress: Progress::Waits, flaw: None };
+                operations.push(UserRequest::outside_run(*number, request, Micros::ZERO, None));
+            }
+        }
+        operations.reverse();
+        for EndedOperation { number, op, result, served_by, took } in &self.ended {
+            let (server, index) = served_by.unzip();
+            let request = Request { op, server, progress: Progress::Ended(result), flaw: None };
+            let ended = UserRequest::outside_run(*number, request, *took, index);
+            operations.insert(operations.partition_point(|other| other.number > ended.number), ended);
+        }
+        operations
+    }
+
     /// Handles the answer to a request. The page may have stopped watching since it was sent.
     pub(super) fn on_reply(&mut self, reply: &ClusterReply, feed: Option<&mut Feed>, notices: &mut Notices) {
         let position = self.pending.iter().position(|(number, _)| *number == reply.number);
@@ -131,14 +170,30 @@ impl Requests {
                 let served_by = served_by.map(|node| (NodeId(node), Index(reply.index)));
                 let client = ClientId::new(YOU);
                 let request = reply.number.into();
-                // Without an answer, the operation ends now.
-                let at = if reply.status == NO_RESPONSE { feed.now() } else { since + Micros(reply.took_us) };
-                add_own_event(feed, at, EventKind::Return { client, request, op, result, served_by });
+                let took = Micros(reply.took_us);
+                if self.ended.len() == ENDED_MAX {
+                    self.ended.remove(0);
+                }
+                let number = reply.number;
+                self.ended.push(EndedOperation {
+                    number,
+                    op: op.clone(),
+                    result: result.clone(),
+                    served_by,
+                    took,
+                });
+                add_own_event(
+                    feed,
+                    since + took,
+                    EventKind::Return { client, request, op, result, served_by },
+                );
             }
             Some(RequestEffect::Status) => {
                 let Some(feed) = feed else { return };
                 feed.cuts.on_status(reply.number, &reply.text);
+                feed.identity.on_status(&reply.text);
             }
+            None => {}
             // A node that crashes cannot answer.
             Some(RequestEffect::Crash) if reply.status == GATEWAY_TIMEOUT => {}
             _ if reply.status >= FIRST_ERROR_STATUS => notices.refuse_in_english(detail_of(&reply.text)),

@@ -130,7 +130,12 @@ impl Player {
         self.breakpoints = Breakpoints::default();
         self.playback.set_speed(speed);
         self.set_playing(false);
-        self.enter_branch(self.run.now());
+        if self.run.is_recording() {
+            // It was kept whole. Entering its branch would make the timeline forget what follows the present.
+            self.after_move();
+        } else {
+            self.enter_branch(self.run.now());
+        }
         self.announcer = Announcer::default();
         self.is_result_shown = self.run.now() >= self.run.scenario.until;
     }

@@ -9,7 +9,6 @@ use crate::msg::{
 use crate::panels::source::view::source_view;
 use crate::panels::stage::scene::scene;
 use crate::panels::state_machines::view::state_view;
-use crate::session::live::GAP_MIN;
 
 /// Watches [`recording`] to its end, where node-1 is down and node-2 leads. The first polls wait in the outbox.
 pub(super) fn connected(chaos: bool) -> PageSession {
@@ -182,6 +181,8 @@ fn the_page_begins_again_when_a_node_has_joined() {
     // The first message of a real stream has no events yet.
     let (start, events) = lines.split_once('\n').expect("several lines");
     session.update(LiveMsg::Lines(start.to_owned()));
+    assert!(session.outbox.wants_new_stream);
+    session.update(LiveMsg::Lines(start.to_owned()));
     assert_eq!(session.world().record().expect("a cluster").nodes(), 3, "the old run keeps its record");
     session.update(LiveMsg::Lines(events.to_owned()));
     assert_eq!(session.world().machines().len(), 4);
@@ -189,23 +190,46 @@ fn the_page_begins_again_when_a_node_has_joined() {
     assert_eq!(session.refusal(), None);
 }
 
-/// The events of an interruption are unknown, and the record has a gap instead.
 #[test]
-fn an_interruption_leaves_a_gap() {
+fn a_write_to_a_node_that_hangs_waits_and_then_has_an_unknown_outcome() {
     let mut session = watched(false);
-    assert_eq!(session.live.gaps(), []);
-    session.update(LiveMsg::Lost(Outage::NoAnswer));
-    let began_again = |t_ms: u64| {
-        let first = recording().lines().next().expect("it begins").to_owned();
-        first.replace("\"cut_short\"", &format!("\"began_ms\":{t_ms},\"cut_short\""))
+    let answers = |session: &PageSession| -> Vec<String> {
+        state_view(session).requests.into_iter().map(|request| request.outcome).collect()
     };
-    session.update(LiveMsg::Lines(began_again(9_000) + "\n{\"t_us\":100,\"ev\":\"now\"}"));
-    let [(from, to)] = session.live.gaps() else { panic!("{:?}", session.live.gaps()) };
-    assert!(*from == Micros(1_500_000) && *to > *from + GAP_MIN, "{from:?} {to:?}");
-    let at_us = from.0 + 1;
-    session.update(PlaybackMsg::SkipAhead);
-    session.update(PlaybackMsg::Seek { at_us });
-    assert!(session.live.is_in_gap(session.run().now()));
+    let earlier = send(&mut session, get(None, false));
+    reply(&mut session, &earlier, 404, "");
+    pass_second(&mut session, &[]);
+    let read = answers(&session).remove(0);
+
+    let op = Op::Set { key: "k".into(), value: "v".into() };
+    let request = send(&mut session, ClusterMsg::Request { op, to: None, once: false });
+    session.advance(400.0, || false);
+    assert_eq!(answers(&session), ["waits for an answer", &read]);
+
+    session.update(LiveMsg::Lost(Outage::NoAnswer));
+    let given_up = ClusterReply { number: request.number, took_us: 900_000, ..ClusterReply::default() };
+    session.update(LiveMsg::Reply(given_up));
+    let expected = ["outcome unknown after 900 ms: it may or may not have been done", &read];
+    assert_eq!(answers(&session), expected);
+    pass_second(&mut session, &[]);
+    pass_second(&mut session, &[]);
+    assert_eq!(answers(&session), expected, "the record says the same");
+}
+
+#[test]
+fn an_answer_shows_only_the_beginning_of_a_long_value() {
+    let mut session = watched(false);
+    for by in ["", "node-2"] {
+        let number = send(&mut session, get(None, false)).number;
+        let text = "ø".repeat(1_100);
+        let answer = ClusterReply { number, status: 200, by: by.to_owned(), text, ..ClusterReply::default() };
+        session.update(LiveMsg::Reply(answer));
+        pass_second(&mut session, &[]);
+        let shown = state_view(&session).requests.remove(0);
+        for words in [shown.outcome, shown.answer] {
+            assert!(words.contains("øø…”") && words.chars().count() < 100, "{words}");
+        }
+    }
 }
 
 #[test]

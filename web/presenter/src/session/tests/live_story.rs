@@ -1,5 +1,7 @@
 //! The story of a real cluster claims nothing that the page has not seen.
 
+use mini_raft_core::sim::Event;
+
 use super::live::{connected, pass_second, watched};
 use super::live_cuts::{CUT_FROM_LEADER, WHOLE, report};
 use super::recordings::recording;
@@ -7,6 +9,7 @@ use super::*;
 use crate::msg::{LiveMsg, Outage};
 use crate::panels::events::story::story;
 use crate::panels::events::story::tests::told;
+use crate::panels::timeline::view::timeline;
 
 /// The number of lines in the story of [`watched`].
 const EARLIER: usize = 3;
@@ -33,29 +36,122 @@ fn commits(node: u32, term: u64, (from, to): (u64, u64), t_ms: u64) -> String {
     )
 }
 
-/// node-2 goes on to commit up to entry 90, but is killed before it can report that. The clock of the new stream is such
-/// that the crash seems to be 10 s before its other events.
+/// The first line of a stream that began this long after the first one.
+fn start(began_ms: u64) -> String {
+    line(0).replace("\"cut_short\"", &format!("\"began_ms\":{began_ms},\"cut_short\""))
+}
+
+/// Sends a message of the stream with these lines, whose last line has this time.
+fn message(session: &mut PageSession, lines: &[String], t_ms: u64) {
+    let mut lines = lines.to_vec();
+    lines.push(format!(r#"{{"t_us":{},"ev":"now"}}"#, t_ms * 1_000));
+    session.update(LiveMsg::Lines(lines.join("\n")));
+}
+
+fn process_event(kind: &str, node: u32, t_ms: u64) -> String {
+    format!(r#"{{"t_us":{},"ev":"{kind}","node":"node-{node}","term":0}}"#, t_ms * 1_000)
+}
+
+/// The view of a node in a term of this leader.
+fn view_under(leader: usize, term: u64, node: usize, t_ms: u64) -> String {
+    let role = if node == leader { "leader" } else { "follower" };
+    let view = view(node, t_ms).replacen(r#""term":1,"#, &format!(r#""term":{term},"#), 1);
+    view.replace(r#""role":"follower""#, &format!(r#""role":"{role}""#))
+}
+
+/// Lets the stream go on quietly from this time, until the page has caught up, and returns the new lines of the story.
+fn told_after(session: &mut PageSession, t_ms: u64) -> Vec<String> {
+    for step in 1..=25 {
+        message(session, &[], t_ms + 100 * step);
+    }
+    session.update(PlaybackMsg::SkipAhead);
+    assert_eq!(session.refusal(), None);
+    told(session).split_off(EARLIER)
+}
+
+/// The stream dates the crash at its own beginning, and all else at the moment at which it has heard of it.
 #[test]
-fn a_gap_is_marked_and_its_commits_are_not_given_to_the_next_leader() {
+fn one_line_tells_a_gap_and_what_has_changed_in_it() {
     let mut session = watched(false);
-    let (first, second) = (commits(2, 2, (1, 2), 1_600), commits(2, 2, (2, 9), 2_000));
-    session.update(LiveMsg::Lines([first, second].join("\n")));
     session.update(LiveMsg::Lost(Outage::NoAnswer));
-    let resumed = [
-        line(0).replace("\"cut_short\"", "\"began_ms\":3000,\"cut_short\""),
-        r#"{"t_us":0,"ev":"crash","node":"node-2","term":0}"#.to_owned(),
-        wins(0, 3, 10_000),
-        commits(0, 3, (9, 91), 10_001),
-        commits(0, 3, (91, 95), 10_002),
-    ];
-    pass_second(&mut session, &[&resumed.join("\n")]);
-    let expected = [
-        "node-2 wins term 2 with 2 votes. It commits entries 2 to 9.",
-        "The page sees nothing for 11.00 s. Events of that time are missing, or have a wrong time.",
-        "node-2 goes down.",
-        "node-0 wins term 3 with 2 votes. It commits entries 91 to 95.",
-    ];
-    assert_eq!(told(&session)[EARLIER - 1..], expected);
+    let crashes = [start(3_000), process_event("crash", 1, 0), process_event("crash", 2, 0)];
+    message(&mut session, &crashes, 17_000);
+    message(&mut session, &[view_under(0, 3, 0, 17_050)], 17_100);
+    let gap = "The page sees nothing for 18.90 s. Afterwards, node-0 leads term 3 and node-2 is down.";
+    assert_eq!(told_after(&mut session, 17_100), [gap]);
+    assert!(story(&session, None).lines[EARLIER].rail.is_some());
+    let missed = [1_499_999, 1_500_000, 20_399_999, 20_400_000].map(|at| session.live.is_in_gap(Micros(at)));
+    assert_eq!(missed, [false, true, true, false]);
+    let leaders = [1_000_000, 10_000_000, 21_000_000].map(|at_us| timeline(&session).leader_at(at_us));
+    assert_eq!(leaders, [Some((2, 2)), None, Some((0, 3))]);
+    let is_in_gap = |event: &&Event| (1_500_001..20_000_000).contains(&event.at.0);
+    assert_eq!(session.past().events.iter().find(is_in_gap), None);
+
+    message(&mut session, &[process_event("crash", 0, 19_700)], 19_800);
+    assert_eq!(told_after(&mut session, 19_800), [gap, "node-0 goes down."]);
+    assert_eq!(story(&session, None).lines[EARLIER + 1].at_us, 22_700_000);
+}
+
+#[test]
+fn a_gap_lasts_until_there_is_news_of_every_node() {
+    let mut session = watched(false);
+    message(&mut session, &[start(10_000), view(0, 0)], 0);
+    message(&mut session, &[], 1_000);
+    message(&mut session, &[process_event("pause", 1, 1_500), process_event("pause", 2, 1_500)], 1_500);
+    let lines = told_after(&mut session, 1_500);
+    assert_eq!(lines.len(), 1);
+    assert!(lines[0].ends_with("Afterwards, no running node leads and node-2 does not answer."), "{lines:?}");
+}
+
+#[test]
+fn the_old_lines_of_a_new_process_belong_to_the_gap() {
+    let mut session = watched(false);
+    let crashes = [process_event("crash", 1, 0), process_event("crash", 2, 0)];
+    message(
+        &mut session,
+        &[&[start(10_000), view(0, 0)], &crashes[..], &[view_under(0, 2, 2, 0)]].concat(),
+        0,
+    );
+    message(&mut session, &[], 500);
+    message(&mut session, &[wins(2, 3, 900)], 1_000);
+    let gap = "The page sees nothing for 10.50 s. Afterwards, node-2 leads term 3 and node-2 has restarted.";
+    assert_eq!(told_after(&mut session, 1_000), [gap]);
+}
+
+/// The node has hung too briefly for the page to open another stream.
+#[test]
+fn a_stream_that_has_stood_still_leaves_a_gap_too() {
+    let mut session = watched(false);
+    message(&mut session, &[wins(0, 3, 5_000), commits(0, 3, (1, 2), 5_001)], 5_500);
+    let lines = told_after(&mut session, 5_500);
+    assert_eq!(lines.len(), 1);
+    assert!(
+        lines[0].starts_with("The page sees nothing for 6.00 s. Afterwards, node-0 leads term 3"),
+        "{lines:?}"
+    );
+}
+
+#[test]
+fn a_stream_that_continues_at_once_leaves_no_gap() {
+    let mut session = watched(false);
+    message(&mut session, &[start(1_000)], 700);
+    assert_eq!(told_after(&mut session, 700), [""; 0]);
+}
+
+/// The predecessor may have committed more than it has reported.
+#[test]
+fn a_leader_is_credited_only_with_commits_of_its_own_term() {
+    let mut session = watched(false);
+    let lines = [wins(0, 3, 1_600), commits(0, 3, (9, 91), 1_601), commits(0, 3, (91, 95), 1_602)];
+    pass_second(&mut session, &[&lines.join("\n")]);
+    assert_eq!(told(&session)[EARLIER..], ["node-0 wins term 3 with 2 votes. It commits entries 91 to 95."]);
+}
+
+#[test]
+fn a_silence_whose_beginning_is_unknown_is_told_as_such() {
+    let mut session = watched(false);
+    pass_second(&mut session, &[&process_event("pause", 2, 1_600)]);
+    assert_eq!(told(&session)[EARLIER..], ["node-2 does not answer. The page does not know since when."]);
 }
 
 #[test]
@@ -86,6 +182,11 @@ fn cuts_from_before_the_page_connected_are_not_told_as_new() {
     pass_second(&mut session, &[]);
     report(&mut session, CUT_FROM_LEADER);
     assert_eq!(told(&session).last().map(String::as_str), Some(found));
+
+    session.update(LiveMsg::Lost(Outage::NoAnswer));
+    pass_second(&mut session, &[]);
+    report(&mut session, WHOLE);
+    assert_eq!(told(&session).pop(), Some(found.replace("cut", "healed")));
 }
 
 #[test]
@@ -102,7 +203,35 @@ fn a_node_that_was_down_from_the_start_gets_a_line_when_it_returns() {
 fn a_story_that_begins_again_says_why() {
     let mut session = watched(false);
     let start = line(0).replace(r#""nodes":["#, r#""nodes":[{"id":"node-3","url":"http://d"},"#);
+    session.update(LiveMsg::Lines(start.clone()));
     pass_second(&mut session, &[&[start, line(1), line(2), line(3)].join("\n")]);
     let why = "node-3 has joined the cluster. The story begins again, without its earlier lines.";
     assert_eq!(told(&session), [why, "node-1 leads term 1."]);
+}
+
+/// In the new cluster, another node leads term 1, which would break a guarantee of the old one.
+#[test]
+fn a_new_cluster_at_the_same_address_begins_a_new_story() {
+    let start_of =
+        |identity: &str| line(0).replace("\"cut_short\"", &format!("\"identity\":{identity},\"cut_short\""));
+    let watch_old = || {
+        let mut session = connected(false);
+        report(&mut session, r#"{"chaos":false,"identity":"aa.branch"}"#);
+        session
+    };
+    let mut session = watch_old();
+    session.update(LiveMsg::Lines(start_of(r#""aa""#)));
+    assert!(!session.outbox.wants_new_stream, "a cluster that has moved is the same");
+
+    for identity in [r#""bb""#, "null"] {
+        let mut session = watch_old();
+        session.update(LiveMsg::Lines(start_of(identity)));
+        assert!(session.outbox.wants_new_stream);
+        message(&mut session, &[process_event("crash", 0, 0)], 0);
+        pass_second(&mut session, &[&[start_of(identity), view_under(0, 1, 0, 1)].join("\n")]);
+        let why = "The node now belongs to a new cluster, or has lost its data. \
+                   The story begins again, without its earlier lines.";
+        assert_eq!(told(&session), [why, "node-0 leads term 1."]);
+        assert_eq!(session.refusal(), None);
+    }
 }

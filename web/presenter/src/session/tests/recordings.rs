@@ -3,9 +3,13 @@
 use mini_raft_core::sim::EventKind;
 use mini_raft_course::parts::Parts;
 
+use super::fake_browser::Tab;
 use super::*;
+use crate::analysis::health::Health;
 use crate::history::causes::{RootCause, chain};
 use crate::msg::{ClusterMsg, FileFormat, LibraryMsg, Msg, PlaybackMsg, ShareMsg};
+use crate::panels::dashboard::view::shown_overview;
+use crate::panels::events::story::story;
 use crate::panels::events::story::tests::told;
 use crate::panels::inspector::view::inspector_view;
 use crate::panels::timeline::view::timeline;
@@ -110,6 +114,46 @@ fn an_error_in_a_recording_names_its_line() {
 }
 
 #[test]
+fn a_recording_that_ends_within_a_line_opens_without_that_line() {
+    let whole = recording();
+    let last_line = whole.trim_end().rfind('\n').expect("several lines") + 1;
+    for end in last_line + 1..whole.len() - 1 {
+        let mut session = open(whole[..end].to_owned());
+        assert_eq!(session.notice().lines[0], text::record::CUT_SHORT, "{}", &whole[last_line..end]);
+        session.update(PlaybackMsg::Seek { at_us: 850_000 });
+        assert_eq!(told(&session), ["node-1 leads term 1.", "node-1 goes down."]);
+    }
+    let impossible = open(whole.trim_end().replace(r#""to":"leader""#, r#""to":"emperor""#));
+    assert!(!impossible.run().is_recording(), "a whole line is judged, even without its line break");
+}
+
+#[test]
+fn a_recording_says_that_it_lacks_cuts_and_pauses_and_is_not_called_healthy() {
+    let session = open(recording());
+    assert!(session.notice().lines.iter().any(|line| line == text::record::NOT_RECORDED));
+    assert!(session.run().description().contains(text::record::NOT_RECORDED));
+    assert_eq!(shown_overview(&session).health, Health::UnknownCuts);
+}
+
+#[test]
+fn back_returns_to_a_recording_with_its_whole_timeline_and_story() {
+    let open_in = |tab: &mut Tab, text: String| {
+        tab.send(Msg::OpenFile { name: "run.jsonl".to_owned(), text });
+        while tab.session.is_reading() {
+            tab.session.read_recording(|| false);
+        }
+        tab.send(PlaybackMsg::Seek { at_us: 100_000 });
+    };
+    let mut tab = Tab::at("#view=laboratory");
+    open_in(&mut tab, recording());
+    let before = (timeline(&tab.session), story(&tab.session, None));
+    assert_eq!(before.0.leader_at(800_000), Some((2, 2)));
+    open_in(&mut tab, recording().replace("400000", "600000"));
+    tab.back();
+    assert_eq!((timeline(&tab.session), story(&tab.session, None)), before);
+}
+
+#[test]
 fn the_trace_of_a_simulation_is_played_again_and_compared() {
     let mut session = session();
     session.update(PlaybackMsg::Seek { at_us: 500_000 });
@@ -128,7 +172,7 @@ fn a_leader_from_before_the_first_report_is_explained_as_such() {
     session.update(PlaybackMsg::Seek { at_us: 100_000 });
     session.update(SelectionMsg::Select(Selection::Node(1)));
     let view = format!("{:?}", inspector_view(&session, Parts::ALL));
-    assert!(view.contains("It won the election of term 1 before the page connected"), "{view}");
+    assert!(view.contains("It won the election of term 1 at a time that was not recorded"), "{view}");
 }
 
 #[test]

@@ -97,7 +97,7 @@ pub fn story(session: &PageSession, read_from: Option<u64>) -> StoryView {
     }
 
     let observations = session.live.observations(run);
-    all.retain(|line| !observations.iter().any(|(_, observation)| observation.replaces(line.event)));
+    all.retain(|line| !observations.iter().any(|(_, observation)| observation.replaces(line)));
 
     let present = all.partition_point(|line| line.event.seq < past_count);
     let kept = read_from.map(|event| all.partition_point(|line| line.event.seq < event));

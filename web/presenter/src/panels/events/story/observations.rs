@@ -1,18 +1,20 @@
 //! The lines about what the page has not seen of a real cluster, or has seen late.
 
 use mini_raft_core::raft::NodeId;
+use mini_raft_core::sim::Status;
 use mini_raft_core::time::Micros;
 
 use super::{Mark, StoryLine, StoryView};
 use crate::graphics::term_colour::hue;
-use crate::session::Observation;
+use crate::session::{Change, LinkChange, Observation};
 use crate::text;
+
+const BEGINS_AGAIN: &str = "The story begins again, without its earlier lines.";
 
 /// Adds each observation at its moment, if that part of the story is listed.
 pub(super) fn add_observations(view: &mut StoryView, observations: &[(Micros, Observation)], now: Micros) {
     for (at, observation) in observations {
-        // A node's crash in a gap has the time at which the gap begins, and the line of the gap must warn of that.
-        let comes_first = matches!(observation, Observation::Gap { .. } | Observation::NewRecord { .. });
+        let comes_first = matches!(observation, Observation::NewRecord { .. } | Observation::NewCluster);
         let end_us = at.0 + u64::from(!comes_first);
         let position = view.lines.partition_point(|line| line.at_us < end_us);
         if (position == 0 && view.has_earlier) || (position == view.lines.len() && view.has_later) {
@@ -20,11 +22,12 @@ pub(super) fn add_observations(view: &mut StoryView, observations: &[(Micros, Ob
         }
         let rail_before = view.lines[..position].last().and_then(|line| line.rail);
         let rail = match observation {
-            Observation::Gap { .. } => None,
+            Observation::Gap(gap) => gap.led_term.and_then(|term| hue(term.0)),
             Observation::Silence { led_term: Some(term), .. } if hue(term.0) == rail_before => None,
             _ => rail_before,
         };
         let (text, note) = words(*at, observation);
+        let note_at = if let Observation::Gap(gap) = observation { gap.until } else { *at };
         let line = StoryLine {
             event: None,
             at_us: at.0,
@@ -34,20 +37,35 @@ pub(super) fn add_observations(view: &mut StoryView, observations: &[(Micros, Ob
             note,
             rail,
             is_coming: *at > now,
-            is_note_coming: *at > now,
+            is_note_coming: note_at > now,
             is_translated: false,
         };
         view.lines.insert(position, line);
+        if let Observation::Gap(gap) = observation {
+            // The user's requests in the gap would still have the earlier leader.
+            for line in view.lines[position..].iter_mut().take_while(|line| line.at_us <= gap.until.0) {
+                line.rail = rail;
+            }
+        }
     }
 }
 
 /// Returns the text of a line, and its note.
 fn words(at: Micros, observation: &Observation) -> (String, String) {
     match observation {
-        Observation::Gap { until } => (
-            format!("The page sees nothing for {}.", text::span(*until - at)),
-            "Events of that time are missing, or have a wrong time.".to_owned(),
-        ),
+        Observation::Gap(gap) => {
+            let note = match gap.changes.as_deref() {
+                None => String::new(),
+                Some([]) => "Afterwards, it finds no change.".to_owned(),
+                Some(changes) => {
+                    format!("Afterwards, {}.", text::listed(changes.iter().map(clause).collect()))
+                }
+            };
+            (format!("The page sees nothing for {}.", text::span(gap.until - gap.from)), note)
+        }
+        Observation::Silence { node, noticed, .. } if *noticed == at => {
+            (format!("{node} does not answer."), "The page does not know since when.".to_owned())
+        }
         Observation::Silence { node, noticed, .. } => (
             format!("{node} stops answering."),
             format!("The page notices that at {}.", text::moment(*noticed)),
@@ -55,17 +73,35 @@ fn words(at: Micros, observation: &Observation) -> (String, String) {
         Observation::FirstAnswer(node) => {
             (format!("{node} begins to answer."), "It was silent since this story began.".to_owned())
         }
-        Observation::OldCuts { links, .. } => {
-            ("The page finds links that were cut earlier.".to_owned(), arrows(links))
+        Observation::OldLinks { change, links, .. } => {
+            let verb = if *change == LinkChange::Cut { "cut" } else { "healed" };
+            (format!("The page finds links that were {verb} earlier."), arrows(links))
         }
+        Observation::NewCluster => (
+            "The node now belongs to a new cluster, or has lost its data.".to_owned(),
+            BEGINS_AGAIN.to_owned(),
+        ),
         Observation::NewRecord { joined } => {
             let why = match joined.len() {
                 0 => "The cluster's list of addresses has changed.".to_owned(),
                 1 => format!("{} has joined the cluster.", text::names(joined)),
                 _ => format!("{} have joined the cluster.", text::names(joined)),
             };
-            (why, "The story begins again, without its earlier lines.".to_owned())
+            (why, BEGINS_AGAIN.to_owned())
         }
+    }
+}
+
+fn clause(change: &Change) -> String {
+    match change {
+        Change::Leader(Some((node, term))) => format!("{node} leads term {term}"),
+        Change::Leader(None) => "no running node leads".to_owned(),
+        Change::Status(node, Status::Running) => format!("{node} answers"),
+        Change::Status(node, Status::Paused) => format!("{node} does not answer"),
+        Change::Status(node, Status::Crashed) => format!("{node} is down"),
+        Change::Restarted(node) => format!("{node} has restarted"),
+        Change::Voters(voters) => format!("the voters are {}", text::names(voters)),
+        Change::Committed(index) => format!("the log is committed up to entry {index}"),
     }
 }
 

@@ -293,8 +293,7 @@ fn why_in_reported_role(question: String, past: Past, node: &Node<Switchable>) -
         return Why { question, answer, ..Why::default() };
     }
     let term = node.current_term();
-    let mut answer =
-        tr!("It won the election of term {term} before the page connected, or the recording began.");
+    let mut answer = tr!("It won the election of term {term} at a time that was not recorded.");
     for event in past.important.elections(node.id()) {
         match &event.kind {
             EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. }) if event.term == term => {
