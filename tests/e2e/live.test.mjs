@@ -7,6 +7,7 @@ import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
@@ -191,19 +192,109 @@ liveTest("The page connects again when its connection goes silent", async ({ pag
   }
 });
 
-liveTest("The page says that its node hangs, and recovers with it", async ({ page, by }) => {
-  await leader(page);
+/** Returns the events in which this node reports its role, each with its time on the clock of this test. */
+async function rolesOf(name) {
+  const { uptime_ms } = await (await fetch(`${urls[name]}/v1/status`)).json();
+  const startedMs = Date.now() - uptime_ms;
+  const feed = await fetch(`${urls[name]}/v1/events`);
+  const roles = [];
+  const read = async () => {
+    for await (const text of feed.body.pipeThrough(new TextDecoderStream())) {
+      for (const [line] of text.matchAll(/\{[^{]*"ev":"role".*\}/g)) {
+        const event = JSON.parse(line);
+        roles.push({ ...event, atMs: startedMs + event.t_us / 1000 });
+      }
+    }
+  };
+  read().catch(() => {});
+  return roles;
+}
+
+liveTest("After its node has hung, the page tells the gap in one line, and other times as the nodes do", async ({ page }) => {
+  const { name } = await leader(page);
+  const feeds = await Promise.all(NODES.map(rolesOf));
+  const wonAt = (term) => feeds.flat().find((event) => event.role === "leader" && event.term === term).atMs;
+  await page.goto(urls[name]);
+  await page.getByRole("tab", { name: "Events" }).click();
+  const lines = page.locator(".story li");
+  const toldAt = async (text) => parseFloat(await lines.filter({ hasText: text }).locator("time").innerText()) * 1000;
+  const handOver = async (to, term) => {
+    await miniRaft("transfer", to);
+    return leader(page, { term: term + 1 });
+  };
+  // The node of the page wins an election before it hangs, and another one afterwards.
+  const away = await handOver(NODES.find((other) => other !== name), (await leader(page)).term);
+  const first = await handOver(name, away.term);
+
   const { nodes } = JSON.parse(await readFile(join(dir, "cluster/cluster.json"), "utf8"));
-  const { pid } = nodes[NODES.indexOf(by)].process;
+  const { pid } = nodes[NODES.indexOf(name)].process;
   process.kill(pid, "SIGSTOP");
   try {
+    await send(page, "set", { key: "hang", value: "meanwhile" });
+    await page.locator('.state-request[data-state="waiting"]').waitFor();
     await page.getByText("does not answer, so this picture is out of date").waitFor();
+    await page.locator('.state-request[data-state="failed"]').getByText(/outcome unknown/).waitFor();
+    while (!feeds.flat().some((event) => event.role === "leader" && event.term > first.term)) await sleep(100);
   } finally {
     process.kill(pid, "SIGCONT");
   }
-  await page.locator('.source[data-lost="false"]').waitFor();
-  await fetch(`${urls[by]}/v1/kv/hang?forward=true`, { method: "PUT", body: "over" });
-  await holds(page, "hang", "over", NODES);
+  const unseen = await leader(page, { term: first.term + 1, not: [name] });
+  const gap = lines.filter({ hasText: "The page sees nothing" }).filter({ hasText: `Afterwards, ${unseen.name} leads term ${unseen.term}` });
+  await gap.waitFor();
+  assert.equal(await lines.filter({ hasText: new RegExp(`term ${unseen.term}\\b`) }).count(), 1);
+
+  const last = await handOver(name, unseen.term);
+  const zeroMs = wonAt(first.term) - (await toldAt(`wins term ${first.term} `));
+  const error = zeroMs + (await toldAt(`wins term ${last.term} `)) - wonAt(last.term);
+  assert.ok(Math.abs(error) < 1_000, `the story is ${error} ms late`);
+  const [, gapSeconds] = (await gap.innerText()).match(/nothing for ([\d.]+) s/);
+  const intoGapMs = wonAt(unseen.term) - zeroMs - parseFloat(await gap.locator("time").innerText()) * 1000;
+  assert.ok(intoGapMs > 0 && intoGapMs < gapSeconds * 1000, `the election was ${intoGapMs} ms into a gap of ${gapSeconds} s`);
+
+  await fetch(`${urls[name]}/v1/kv/over`, { method: "PUT", body: "yes" });
+  await holds(page, "over", "yes", NODES);
+});
+
+pageTest("An open page does not take a new cluster at the same address for the old one", options, async ({ page }) => {
+  const ofOne = (command, ...flags) => runIn("replaced", command, ...flags);
+  await ofOne("start", "--nodes", "1", "--base-port", "0");
+  try {
+    const { url } = (await ofOne("status")).nodes[0];
+    await page.goto(url);
+    await leader(page);
+    await send(page, "set", { key: "city", value: "Oslo" });
+    await holds(page, "city", "Oslo", ["node-0"]);
+    await ofOne("stop");
+    await rm(join(dir, "replaced"), { recursive: true });
+    await ofOne("start", "--nodes", "1", "--base-port", new URL(url).port);
+    await fetch(`${url}/v1/kv/city`, { method: "PUT", body: "Bergen" });
+    await holds(page, "city", "Bergen", ["node-0"]);
+    await page.getByRole("tab", { name: "Events" }).click();
+    await page.locator(".story li", { hasText: "belongs to a new cluster" }).waitFor();
+    await assertSafe(page);
+  } finally {
+    await ofOne("stop");
+  }
+});
+
+pageTest("The page writes with POST, and with PUT or DELETE if the node does not know that", { ...options, serviceWorkers: "block", allow: [...options.allow, /\b405\b/] }, async ({ page }) => {
+  await start();
+  const sent = [];
+  let isOld = false;
+  await page.route(/\/kv\/form\b/, (route) => {
+    const request = route.request();
+    sent.push(`${request.method()} ${request.headers()["raft-write"] ?? ""}`.trim());
+    return isOld && request.method() === "POST" ? route.fulfill({ status: 405 }) : route.continue();
+  });
+  await page.goto(urls[NODES[0]]);
+  await leader(page);
+  for (isOld of [false, true]) {
+    await send(page, "set", { key: "form", value: "a" });
+    await holds(page, "form", "a", NODES);
+    await send(page, "delete", { key: "form" });
+    await holds(page, "form", null, NODES);
+  }
+  assert.deepEqual(sent, ["POST put", "POST delete", "POST put", "PUT", "POST delete", "DELETE"]);
 });
 
 pageTest("A quiet cluster of one node does not count as silent", options, async ({ page }) => {
@@ -283,18 +374,20 @@ liveTest("A follower that is asked only once refuses a request", async ({ page, 
 
 liveTest("The page gets a fresh view of a node whose line it cannot read", async ({ page }) => {
   await page.addInitScript(() => {
-    const { get } = Object.getOwnPropertyDescriptor(MessageEvent.prototype, "data");
-    Object.defineProperty(MessageEvent.prototype, "data", {
-      get() {
-        const data = get.call(this);
-        return typeof data === "string" ? data.replaceAll('"ev":"append"', '"ev":"unreadable"') : data;
-      },
-    });
+    const { read } = ReadableStreamDefaultReader.prototype;
+    ReadableStreamDefaultReader.prototype.read = async function () {
+      const result = await read.call(this);
+      const text = new TextDecoder().decode(result.value);
+      if (!text.includes('"ev":"append"')) return result;
+      window.hasSpoiledLine = true;
+      return { done: false, value: new TextEncoder().encode(text.replaceAll('"ev":"append"', '"ev":"unreadable"')) };
+    };
   });
   await page.reload();
   const { name } = await leader(page);
   await fetch(`${urls[name]}/v1/kv/fresh`, { method: "PUT", body: "yes" });
   await holds(page, "fresh", "yes", NODES);
+  assert.ok(await page.evaluate(() => window.hasSpoiledLine));
 });
 
 liveTest("Without a connection, the page names no leader, gives no verdict, and offers the other nodes", async ({ page }) => {

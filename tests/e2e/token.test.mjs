@@ -68,7 +68,7 @@ pageTest("The page asks for the token, refuses a wrong one, and shows the cluste
   await send(page, "set", { key: "city", value: "Oslo", ask: "node-1" });
   await holds(page, "city", "Oslo", NODES);
 
-  // The browser now has a cookie, and needs no token.
+  // The tab keeps the token.
   await page.reload();
   await page.locator('[data-source="live"]').waitFor();
   assert.ok(await dialog.isHidden());
@@ -79,7 +79,7 @@ pageTest("The page asks for the token, refuses a wrong one, and shows the cluste
   const file = join(dir, "saved.html");
   await download.saveAs(file);
   const html = await readFile(file, "utf8");
-  const secrets = [TOKEN, new URL(url).host, ...(await page.context().cookies()).map(({ value }) => value)];
+  const secrets = [TOKEN, new URL(url).host];
   assert.deepEqual(secrets.filter((secret) => html.includes(secret)), []);
   await page.goto(pathToFileURL(file).href);
   await page.locator('[data-source="simulation"]').waitFor({ state: "attached" });
@@ -100,6 +100,22 @@ pageTest("Without a token, the page shows the simulation, and a sign-in is possi
   await field.fill(TOKEN);
   await dialog.getByRole("button", { name: "Sign in" }).click();
   await page.locator('[data-source="live"]').waitFor();
+});
+
+pageTest("A tab sends no token before its own sign-in, and leaves none for other tabs or ports", options, async ({ page, context }) => {
+  const authorizations = [];
+  context.on("request", (request) => authorizations.push(request.headers().authorization));
+  await page.goto(url);
+  const { field } = await asked(page);
+  assert.deepEqual([...new Set(authorizations)], [undefined]);
+  await field.fill(TOKEN);
+  await field.press("Enter");
+  await leader(page);
+  assert.ok(!JSON.stringify(await context.storageState()).includes(TOKEN));
+  assert.deepEqual(await context.cookies(), []);
+
+  await page.goto((await miniRaft("status")).nodes[1].url);
+  await asked(page);
 });
 
 // The browser does not know the cluster's authority, so it refuses the service worker.
@@ -125,7 +141,7 @@ pageTest("A second cluster, with TLS, has a sign-in of its own, which ends with 
     await signIn(page, "the-token-of-the-second");
     await send(page, "set", { key: "city", value: "Bergen", ask: "node-0" });
     await holds(page, "city", "Bergen", ["node-0"]);
-    assert.deepEqual((await context.cookies()).map((cookie) => cookie.secure).sort(), [false, true]);
+    assert.deepEqual(await context.cookies(), []);
 
     const { pid } = JSON.parse(await readFile(join(dir, "second/cluster.json"))).nodes[0].process;
     await writeFile(file, "the-next-token-of-the-second");

@@ -278,7 +278,10 @@ impl FrameLoop {
             browser::fetch_message_log(key, self.dispatcher);
         }
         if std::mem::take(&mut session.outbox.wants_fresh_views) && self.watches {
-            self.connection.skip_to_present();
+            self.connection.open_stream();
+        }
+        if std::mem::take(&mut session.outbox.wants_new_stream) && self.watches {
+            self.connection.watch(true);
         }
         for request in session.outbox.requests.drain(..) {
             self.connection.ask(request);

@@ -23,19 +23,29 @@ impl HttpAnswer {
     }
 }
 
-/// Returns the options of a request with this method, and perhaps with a header's name and value.
-pub(super) fn options(method: &str, header: Option<(&str, &str)>) -> RequestInit {
+/// The name and the value of a header.
+pub(super) type Header<'a> = (&'a str, &'a str);
+
+/// Returns the options of a request with this method and these headers.
+pub(super) fn options(method: &str, headers: &[Header]) -> RequestInit {
     let options = RequestInit::new();
     options.set_method(method);
-    if let Some((name, value)) = header {
-        options.set_headers(&Array::of1(&Array::of2(&name.into(), &value.into())));
+    let pairs = Array::new();
+    for &(name, value) in headers {
+        pairs.push(&Array::of2(&name.into(), &value.into()));
     }
+    options.set_headers(&pairs);
     options
 }
 
-/// Sends a request to a path that is relative to the page. `None` if no complete response arrives.
+/// Sends a request to a path that is relative to the page, and waits for the headers of the response.
+pub(super) async fn begin(path: &str, options: &RequestInit) -> Option<Response> {
+    Some(window().fetch_with_str_and_init(path, options).await.ok()?.unchecked_into())
+}
+
+/// Like [`begin`], but reads the body too. `None` if no complete response arrives.
 pub(super) async fn fetch(path: &str, options: &RequestInit) -> Option<HttpAnswer> {
-    let response: Response = window().fetch_with_str_and_init(path, options).await.ok()?.unchecked_into();
+    let response = begin(path, options).await?;
     let text = response.text().ok()?.await.ok()?.as_string()?;
     Some(HttpAnswer {
         status: response.status(),

@@ -9,7 +9,7 @@ use crate::state::Dispatcher;
 /// Requests the log with this key from the server of the page. The result arrives as a `Msg`.
 pub fn fetch_message_log(key: String, dispatcher: Dispatcher) {
     spawn_local(async move {
-        let answer = fetch(&format!("messages/{key}"), &options("GET", None)).await;
+        let answer = fetch(&format!("messages/{key}"), &options("GET", &[])).await;
         let response = answer.filter(HttpAnswer::is_ok).map(|answer| answer.text);
         dispatcher.send(MessageLogMsg::Served { key, response });
     });

@@ -57,7 +57,7 @@ pub fn once_node_is_known(then: fn(RwSignal<Option<ServingNode>>)) {
         node.set(node_of(&response));
         // The service worker has answered from its cache, so the headers may be outdated.
         if response.status() == FROM_CACHE {
-            let options = options("HEAD", None);
+            let options = options("HEAD", &[]);
             options.set_cache(RequestCache::NoStore);
             let page = window().location().href().unwrap_or_default();
             if let Some(response) = response_of(window().fetch_with_str_and_init(&page, &options).await) {

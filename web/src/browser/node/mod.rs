@@ -4,23 +4,26 @@ mod compare_and_set;
 mod detect;
 mod lag;
 mod stream;
+mod token;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use mini_raft_presenter::msg::{ClusterReply, LiveMsg, Msg};
 use mini_raft_presenter::session::ClusterRequest;
-use serde_json::Value;
-use web_sys::RequestRedirect;
+use web_sys::{AbortController, AbortSignal, RequestRedirect};
 
 use self::compare_and_set::{CasStep, compare_and_set};
 pub use self::detect::{ServingNode, once_node_is_known};
 use self::stream::Stream;
-use super::http::{HttpAnswer, fetch, options};
+pub use self::token::SignInError;
+use self::token::{options_with_token, stored_token};
+use super::http::{Header, HttpAnswer, fetch};
 use super::now_ms;
 use crate::state::Dispatcher;
 
 /// The HTTP status with which a node asks for a token.
 const UNAUTHORIZED: u16 = 401;
+const METHOD_NOT_ALLOWED: u16 = 405;
 /// The status that a browser reports for a redirect that it does not follow, and the only redirect that a node sends.
 const HIDDEN_REDIRECT: u16 = 0;
 const TEMPORARY_REDIRECT: u16 = 307;
@@ -30,29 +33,26 @@ const TEMPORARY_REDIRECT: u16 = 307;
 pub struct Connection {
     /// The node that serves the page. `None` if no node does, or if that is not known yet.
     pub node: RwSignal<Option<ServingNode>>,
-    /// Whether the node requires a token from this browser. After a sign-in, the browser has a cookie instead.
+    /// Whether the node requires a token that this tab does not have.
     pub is_locked: RwSignal<bool>,
+    token: StoredValue<Option<String>>,
     stream: StoredValue<Stream, LocalStorage>,
+    /// Ends the requests that are under way.
+    requests: StoredValue<Option<AbortController>, LocalStorage>,
     dispatcher: Dispatcher,
-}
-
-/// Why a sign-in has failed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SignInError {
-    /// The node does not accept the token.
-    WrongToken,
-    /// The node refuses with this other explanation.
-    Refused(String),
-    /// There was no answer, or none of a node.
-    NoAnswer,
 }
 
 impl Connection {
     /// Creates a connection that sends all it receives as `Msg`s. It requests nothing yet.
     pub fn new(node: RwSignal<Option<ServingNode>>, dispatcher: Dispatcher) -> Connection {
-        let is_locked = RwSignal::new(false);
-        let stream = StoredValue::new_local(Stream::default());
-        let connection = Connection { node, is_locked, stream, dispatcher };
+        let connection = Connection {
+            node,
+            is_locked: RwSignal::new(false),
+            token: StoredValue::new(stored_token()),
+            stream: StoredValue::new_local(Stream::default()),
+            requests: StoredValue::new_local(AbortController::new().ok()),
+            dispatcher,
+        };
         connection.resume_when_visible();
         connection
     }
@@ -66,52 +66,27 @@ impl Connection {
 
     /// Sends a request to the node. Its result arrives as a `Msg`.
     pub fn ask(self, request: ClusterRequest) {
+        let token = self.token.get_value();
+        let signal = self.requests.read_value().as_ref().map(AbortController::signal);
         spawn_local(async move {
-            let number = request.number;
             let began_ms = now_ms();
-            let reply = match execute(&request).await {
-                Some(HttpAnswer { status, by, index, text, .. }) => {
-                    let took_us = ((now_ms() - began_ms) * 1_000.0).round() as u64;
-                    ClusterReply { number, status, by, index, took_us, text }
-                }
-                // No response has arrived, perhaps because this very request has crashed the node.
-                None => ClusterReply { number, ..ClusterReply::default() },
-            };
-            if reply.status == UNAUTHORIZED {
-                self.set_locked(true);
+            let call = Call { request, token, signal };
+            // There may be no response, perhaps because this very request has crashed the node.
+            let HttpAnswer { status, by, index, text, .. } = call.execute().await.unwrap_or_default();
+            let took_us = ((now_ms() - began_ms) * 1_000.0).round() as u64;
+            if status == UNAUTHORIZED {
+                self.on_unauthorized(call.token.as_deref());
             }
-            self.dispatcher.send(LiveMsg::Reply(reply));
+            let number = call.request.number;
+            self.dispatcher.send(LiveMsg::Reply(ClusterReply { number, status, by, index, took_us, text }));
         });
     }
 
-    /// Exchanges the cluster's token for a cookie.
-    pub async fn sign_in(self, token: &str) -> Result<(), SignInError> {
-        // A token has only these characters. With some others, `fetch` would fail as if the node did not respond.
-        if token.is_empty() || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
-            return Err(SignInError::WrongToken);
-        }
-        let options = options("POST", Some(("authorization", &format!("Bearer {token}"))));
-        let answer = fetch("v1/session", &options).await.ok_or(SignInError::NoAnswer)?;
-        if answer.status == UNAUTHORIZED {
-            return Err(SignInError::WrongToken);
-        }
-        if !answer.is_ok() {
-            let problem: Value = serde_json::from_str(&answer.text).unwrap_or_default();
-            let detail = problem["detail"].as_str().map(str::to_owned);
-            return Err(detail.map_or(SignInError::NoAnswer, SignInError::Refused));
-        }
-        self.set_locked(false);
-        // If the page watches the cluster, its stream was refused without the cookie.
-        if self.source().is_some() {
-            self.open_stream();
-        }
-        Ok(())
-    }
-
-    fn set_locked(self, is_locked: bool) {
-        // Each notification opens or closes the dialog for the token, so there must be none without a change.
-        if self.is_locked.get_untracked() != is_locked {
-            self.is_locked.set(is_locked);
+    /// Ends all requests without an answer. A node that hangs would let them wait for ever.
+    fn give_up_requests(self) {
+        let fresh = AbortController::new().ok();
+        if let Some(requests) = std::mem::replace(&mut *self.requests.write_value(), fresh) {
+            requests.abort();
         }
     }
 }
@@ -121,33 +96,56 @@ pub fn use_connection() -> Connection {
     expect_context::<Connection>()
 }
 
-/// Sends a request, and returns the response, if one arrives. A request with an expected value is a compare-and-set,
-/// which may take several HTTP requests.
-async fn execute(request: &ClusterRequest) -> Option<HttpAnswer> {
-    let Some(expected) = &request.expected else {
-        return send(request, (request.method == "POST").then_some(("content-type", "application/json")))
-            .await;
-    };
-    compare_and_set(expected, async |step| match step {
-        CasStep::Read => {
-            send(&ClusterRequest { method: "GET", body: String::new(), ..request.clone() }, None).await
-        }
-        CasStep::Create => send(request, Some(("if-none-match", "*"))).await,
-        CasStep::Replace { etag } => send(request, Some(("if-match", &etag))).await,
-    })
-    .await
+/// A request of the session, which may take several HTTP requests.
+struct Call {
+    request: ClusterRequest,
+    token: Option<String>,
+    signal: Option<AbortSignal>,
 }
 
-async fn send(request: &ClusterRequest, header: Option<(&str, &str)>) -> Option<HttpAnswer> {
-    let options = options(request.method, header);
-    // The page may talk only to its own node.
-    options.set_redirect(RequestRedirect::Manual);
-    if !request.body.is_empty() {
-        options.set_body(&request.body.as_str().into());
+impl Call {
+    /// Returns the response that decides the request, if one arrives.
+    async fn execute(&self) -> Option<HttpAnswer> {
+        if let Some(expected) = &self.request.expected {
+            return compare_and_set(expected, async |step| match step {
+                CasStep::Read => self.send("GET", &[]).await,
+                CasStep::Create => self.write(&[("if-none-match", "*")]).await,
+                CasStep::Replace { etag } => self.write(&[("if-match", &etag)]).await,
+            })
+            .await;
+        }
+        match self.request.method {
+            "PUT" | "DELETE" => self.write(&[]).await,
+            "POST" => self.send("POST", &[("content-type", "application/json")]).await,
+            method => self.send(method, &[]).await,
+        }
     }
-    let mut answer = fetch(&request.path, &options).await?;
-    if answer.status == HIDDEN_REDIRECT {
-        answer.status = TEMPORARY_REDIRECT;
+
+    /// Sends a `PUT` or `DELETE` as a `POST`. No proxy repeats that, so a refusal proves that nothing was written.
+    async fn write(&self, conditions: &[Header<'_>]) -> Option<HttpAnswer> {
+        let method = self.request.method;
+        let mut headers = conditions.to_vec();
+        headers.push(("raft-write", if method == "PUT" { "put" } else { "delete" }));
+        let answer = self.send("POST", &headers).await?;
+        // During a rolling update, the leader may not know that form yet.
+        if answer.status == METHOD_NOT_ALLOWED {
+            return self.send(method, conditions).await;
+        }
+        Some(answer)
     }
-    Some(answer)
+
+    async fn send(&self, method: &str, headers: &[Header<'_>]) -> Option<HttpAnswer> {
+        let options = options_with_token(method, headers, self.token.as_deref());
+        options.set_signal(self.signal.as_ref());
+        // The page may talk only to its own node.
+        options.set_redirect(RequestRedirect::Manual);
+        if method != "GET" && !self.request.body.is_empty() {
+            options.set_body(&self.request.body.as_str().into());
+        }
+        let mut answer = fetch(&self.request.path, &options).await?;
+        if answer.status == HIDDEN_REDIRECT {
+            answer.status = TEMPORARY_REDIRECT;
+        }
+        Some(answer)
+    }
 }
