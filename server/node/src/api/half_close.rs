@@ -78,6 +78,10 @@ impl<S: AsyncRead + Unpin> AsyncRead for HalfClose<S> {
             && let Some(byte) = self.read_ahead.take()
         {
             buffer.put_slice(&[byte]);
+            // Each flush reads ahead again, so returning this byte alone would deliver a body byte by byte.
+            if buffer.remaining() > 0 {
+                let _more = Pin::new(&mut self.stream).poll_read(context, buffer)?;
+            }
             return Poll::Ready(Ok(()));
         }
         Pin::new(&mut self.stream).poll_read(context, buffer)
@@ -116,5 +120,26 @@ impl<S: AsyncRead + AsyncWrite + Unpin> AsyncWrite for HalfClose<S> {
 
     fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         Pin::new(&mut self.stream).poll_shutdown(context)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::task::Waker;
+
+    use super::*;
+
+    #[test]
+    fn a_read_returns_more_than_the_byte_that_a_flush_has_read_ahead() {
+        let ends_with_input = EndsWithInput::default();
+        ends_with_input.note_request(&Uri::from_static("/v1/members"));
+        let mut stream = HalfClose::new(io::Cursor::new(b"a body".to_vec()), ends_with_input);
+        let mut context = Context::from_waker(Waker::noop());
+        assert!(matches!(Pin::new(&mut stream).poll_flush(&mut context), Poll::Ready(Ok(()))));
+        assert_eq!(stream.read_ahead, Some(b'a'));
+        let mut bytes = [0; 16];
+        let mut buffer = ReadBuf::new(&mut bytes);
+        assert!(matches!(Pin::new(&mut stream).poll_read(&mut context, &mut buffer), Poll::Ready(Ok(()))));
+        assert_eq!(buffer.filled(), b"a body");
     }
 }
