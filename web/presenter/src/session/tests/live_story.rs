@@ -109,12 +109,12 @@ fn the_old_lines_of_a_new_process_belong_to_the_gap() {
     let crashes = [process_event("crash", 1, 0), process_event("crash", 2, 0)];
     message(
         &mut session,
-        &[&[start(10_000), view(0, 0)], &crashes[..], &[view_under(0, 2, 2, 0)]].concat(),
+        &[&[start(10_000), view(0, 0)], &crashes[..], &[view_under(0, 3, 2, 0)]].concat(),
         0,
     );
     message(&mut session, &[], 500);
-    message(&mut session, &[wins(2, 3, 900)], 1_000);
-    let gap = "The page sees nothing for 10.50 s. Afterwards, node-2 leads term 3 and node-2 has restarted.";
+    message(&mut session, &[wins(2, 4, 900)], 1_000);
+    let gap = "The page sees nothing for 10.50 s. Afterwards, node-2 leads term 4 and node-2 has restarted.";
     assert_eq!(told_after(&mut session, 1_000), [gap]);
 }
 
