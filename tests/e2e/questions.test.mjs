@@ -101,7 +101,11 @@ pageTest("A teacher makes a lesson of a run, and sends it as a link", START, asy
   assert.deepEqual(await accessibilityFindings(page), []);
   for (const field of await dialog.locator(".author-fields textarea").all()) await field.fill("Let node-2 lead.");
   await dialog.getByLabel("It is solved when").selectOption({ label: "node-2 leads" });
+  const warning = dialog.getByText("plays your solution before the task");
+  assert.equal(await warning.isVisible(), false);
+  await dialog.getByLabel("Its answer").selectOption({ label: "yes or no: whether the goal of the task is reached" });
   await dialog.getByText("The right answer: Yes.").waitFor();
+  await warning.waitFor();
   await dialog.getByLabel("Its answer").selectOption({ label: "the servers that become the leader" });
   await dialog.getByText("The right answer: node-2").waitFor();
   await frame(page);

@@ -67,6 +67,7 @@ async function beginLesson(page) {
   await openAuthor(page);
   await paused(page);
   for (const field of await author(page).locator(".author-fields textarea").all()) await field.fill("Let node-2 lead.");
+  await author(page).getByLabel("Its answer").selectOption({ label: "yes or no: whether the goal of the task is reached" });
 }
 
 async function openAuthor(page) {
@@ -208,6 +209,22 @@ pageTest("Undo returns to a changed run after a restart and another seed, also a
     await page.getByRole("button", { name: "Undo" }).click();
     await becomes(page, "node-4", { role: "down" });
   }
+});
+
+pageTest("The teacher's texts outlast their tab, and a Chinese title names the file", START, async ({ page, context, url }) => {
+  await beginLesson(page);
+  await author(page).getByLabel("Title").fill("谁能当选？");
+  const [download] = await Promise.all([page.waitForEvent("download"), author(page).getByRole("button", { name: "Save as one file" }).click()]);
+  assert.equal(download.suggestedFilename(), "谁能当选.html");
+  await page.close();
+  const next = await context.newPage();
+  await next.goto(url + START.fragment);
+  await choose(next, "node-1", "Time out");
+  await play(next);
+  await becomes(next, "node-1", { role: "leader" });
+  await openAuthor(next);
+  assert.equal(await author(next).getByLabel("Title").inputValue(), "谁能当选？");
+  await author(next).getByRole("button", { name: "Try it", disabled: false }).waitFor();
 });
 
 pageTest("The form for a lesson saves the page with that lesson as one file", START, async ({ page, newProfile }) => {

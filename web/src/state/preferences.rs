@@ -35,7 +35,7 @@ pub struct Preferences {
     pub blank: RwSignal<bool>,
     /// What the form for requests holds, which all views share. Not stored.
     pub request: RequestFields,
-    /// What a teacher has filled in to make a lesson. Stored for this tab only.
+    /// What a teacher has filled in to make a lesson. Stored for this tab; a new tab begins with the texts typed last.
     pub author_form: RwSignal<LessonForm>,
     /// Whether the browser has refused to store that form. Not stored.
     pub author_form_at_risk: RwSignal<bool>,
@@ -150,7 +150,8 @@ impl Preferences {
         if let Some(letters) = read_stored("overlays") {
             prefs.overlays.set(Overlays::of_letters(&letters));
         }
-        let author_form = Storage::Tab.get("author").and_then(|text| serde_json::from_str(&text).ok());
+        let author_form = Storage::Tab.get("author").or_else(|| Storage::Local.get("author"));
+        let author_form = author_form.and_then(|text| serde_json::from_str(&text).ok());
         prefs.author_form.set(author_form.unwrap_or_default());
         if let Some(text) = Storage::Tab.get("logs") {
             prefs.typed_logs.set(text);
@@ -176,9 +177,17 @@ impl Preferences {
             }
         });
         effect(move || store("overlays", &self.overlays.get().letters()));
+        let mut kept_texts = self.author_form.read_untracked().texts();
         effect(move || {
-            let text = serde_json::to_string(&*self.author_form.read()).unwrap_or_default();
-            self.author_form_at_risk.set(!browser::store_in_tab("author", &text));
+            let json = |form: &LessonForm| serde_json::to_string(form).unwrap_or_default();
+            let form = self.author_form.get();
+            let texts = form.texts();
+            // A tab in which nobody types must not overwrite the texts of another one.
+            if texts != kept_texts && Storage::Local.set("author", &json(&texts)) {
+                kept_texts = texts.clone();
+            }
+            self.author_form_at_risk
+                .set(!browser::store_in_tab("author", &json(&form)) || texts != kept_texts);
         });
         effect(move || {
             // If the storage is full, a reload loses these few lines.

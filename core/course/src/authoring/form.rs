@@ -14,7 +14,8 @@ pub struct LessonForm {
     /// What to look at and to do.
     pub cards: String,
     pub ask: String,
-    /// The kind of its answer, in the format of lessons. Empty: whether the task will succeed.
+    /// The kind of its answer, in the format of lessons, or a mark for whether the task will succeed. Empty until one
+    /// is chosen.
     pub answer: String,
     /// What that kind asks about, without its time. [`Suggestions::fit`] finds it again by this.
     pub topic: String,
@@ -24,10 +25,17 @@ pub struct LessonForm {
     pub say: String,
     /// Its condition, in the format of lessons.
     pub goal: String,
+    /// That condition as the list of goals names it. [`Suggestions::fit`] fills it in.
+    pub goal_name: String,
+    /// What students read in place of that name, if it is not empty.
+    pub own_goal_name: String,
     /// Whether the task forbids the big moves of a run by hand.
     pub only_small_moves: bool,
     pub hints: String,
 }
+
+/// The [`LessonForm::answer`] of the question whether the task will succeed. Its form in a lesson depends on the goal.
+pub(super) const YES_OR_NO: &str = "yes or no";
 
 /// The labels of the fields of a [`LessonForm`].
 pub mod label {
@@ -41,13 +49,14 @@ pub mod label {
     pub const SAY: &str = "Task";
     /// The label of the task's condition.
     pub const GOAL: &str = "It is solved when";
+    pub const OWN_GOAL_NAME: &str = "That goal in your own words (optional)";
     pub const ONLY_SMALL_MOVES: &str = "Forbid big moves, such as “Make it the leader”";
     pub const HINTS: &str = "Up to three hints, a line for each";
     pub const IDEA: &str = "What your students know afterwards";
 }
 
 /// The paths in a lesson's file, each with the label of the field that fills it.
-pub(super) const FIELD_LABELS: [(&str, &str); 9] = [
+pub(super) const FIELD_LABELS: [(&str, &str); 10] = [
     ("title", label::TITLE),
     ("cards", label::CARDS),
     ("prediction.ask", label::ASK),
@@ -55,6 +64,7 @@ pub(super) const FIELD_LABELS: [(&str, &str); 9] = [
     ("prediction.because", label::BECAUSE),
     ("tasks[0].say", label::SAY),
     ("tasks[0].when", label::GOAL),
+    ("tasks[0].parts", label::OWN_GOAL_NAME),
     ("tasks[0].hints", label::HINTS),
     ("idea", label::IDEA),
 ];
@@ -74,6 +84,22 @@ impl LessonForm {
             ..LessonForm::default()
         }
     }
+
+    /// Returns only what the author has typed. The choices fit no other run.
+    pub fn texts(&self) -> LessonForm {
+        let LessonForm { title, idea, cards, ask, because, say, own_goal_name, hints, .. } = self.clone();
+        LessonForm { title, idea, cards, ask, because, say, own_goal_name, hints, ..LessonForm::default() }
+    }
+
+    /// Whether students watch the solution before their task, because it answers the question.
+    pub fn reveals_solution(&self) -> bool {
+        !self.only_asks && !is_about_beginning(&self.answer)
+    }
+}
+
+/// Whether a kind of answer needs only the moment at which the lesson begins.
+fn is_about_beginning(answer: &str) -> bool {
+    answer.contains("could_win_at_ms") || answer.contains("could_be_lost")
 }
 
 /// Something that fits the run, for a list of choices.
@@ -94,7 +120,7 @@ pub struct Suggestions {
     pub steps: Vec<String>,
     /// The conditions that the solution achieves, and doing nothing does not.
     pub goals: Vec<Suggestion>,
-    /// The kinds of answers that are not trivial.
+    /// The kinds of answers, the default first.
     pub answers: Vec<Suggestion>,
     /// Whether the solution consists of moves by hand, of which none is big.
     pub has_only_small_moves: bool,
@@ -121,6 +147,9 @@ impl Suggestions {
             && let Some(goal) = self.goals.first()
         {
             form.goal.clone_from(&goal.json);
+        }
+        if let Some(goal) = self.goals.iter().find(|goal| goal.json == form.goal) {
+            form.goal_name.clone_from(&goal.name);
         }
         let same_answer = self.answers.iter().find(|answer| answer.json == form.answer);
         let same_topic = self.answers.iter().find(|answer| answer.topic == form.topic);

@@ -10,12 +10,13 @@ use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::Command;
-use mini_raft_sim::scenario::{Mistake, Scenario, Step};
+use mini_raft_sim::scenario::{Mistake, Scenario, Step, limits};
 use mini_raft_sim::timeline::Timeline;
 use serde::Serialize;
 
-use self::form::FIELD_LABELS;
+use self::form::{FIELD_LABELS, YES_OR_NO};
 pub use self::form::{LessonForm, Suggestion, Suggestions, label};
+use crate::attempt::checklist::requirements;
 use crate::decision::Case;
 use crate::decision::situation::Situation;
 use crate::lesson::{Lesson, Mark, Question, RightAnswer, StartingPoint};
@@ -27,7 +28,10 @@ use crate::what_if::repair::repair_all;
 /// How long a lesson goes on after the last step of its solution.
 const TAIL: Micros = Micros::from_millis(500);
 /// The title of a lesson that only asks a question.
-const QUESTION_TITLE: &str = "A question";
+pub const QUESTION_TITLE: &str = "A question";
+/// The choices of the question whether the task will succeed.
+pub const YES: &str = "Yes.";
+pub const NO: &str = "No.";
 
 /// The part of a lesson that comes from the run.
 pub struct Outline {
@@ -59,7 +63,7 @@ impl Outline {
         let mut answers = Vec::new();
         for answer in self.answers().into_iter().chain(self.decisions(moment)) {
             form.answer.clone_from(&answer.json);
-            if Lesson::from_json(&self.lesson_json(&form)).is_ok_and(|lesson| is_worth_asking(&lesson)) {
+            if Lesson::from_json(&self.lesson_json(&form, &[])).is_ok_and(|lesson| is_worth_asking(&lesson)) {
                 answers.push(answer);
             }
         }
@@ -68,7 +72,7 @@ impl Outline {
 
     /// Returns the lesson as a file, and its mistakes, named by the labels of the form and in their order.
     pub fn draft(&self, form: &LessonForm) -> (String, Vec<String>) {
-        let file = self.lesson_json(form);
+        let file = self.lesson_json(form, &self.part_names(form));
         let mistakes = Lesson::from_json(&file).err().map(|mistakes| mistakes.0).unwrap_or_default();
         // The question follows the last card, so its position is wrong only if a card is.
         let own = mistakes.iter().filter(|mistake| mistake.place != "prediction.before");
@@ -76,6 +80,21 @@ impl Outline {
         // Other sorts have `u64` keys too, and sharing their compiled code keeps the page small.
         named.sort_by_cached_key(|(position, _)| *position as u64);
         (file, named.into_iter().map(|(_, words)| words).collect())
+    }
+
+    /// Returns the names that make one line of all parts of the goal. Empty if there is no task, or its goal has no name.
+    fn part_names(&self, form: &LessonForm) -> Vec<Option<String>> {
+        let name = match form.own_goal_name.trim() {
+            "" => as_label(&form.goal_name),
+            own => own.to_owned(),
+        };
+        // A sample lesson can be read although the author's texts are not complete.
+        let sample = LessonForm { goal: form.goal.clone(), ..LessonForm::sample() };
+        let Ok(lesson) = Lesson::from_json(&self.lesson_json(&sample, &[])) else { return Vec::new() };
+        let Some(task) = lesson.tasks.first().filter(|_| !name.is_empty()) else { return Vec::new() };
+        let mut names = vec![Some(name)];
+        names.resize(requirements(&task.when).len(), None);
+        names
     }
 
     /// Divides the run at the first step that was done by hand. `None` if there is none. Later steps of the scenario belong
@@ -115,12 +134,9 @@ impl Outline {
         Outline { start, solution: Vec::new(), sites: Vec::new(), until: run.now() + TAIL }
     }
 
-    /// The kinds of answers that a question about this run may have.
+    /// The kinds of answers that a question about this run may have. The first gives no solution away.
     fn answers(&self) -> Vec<Suggestion> {
         let mut answers = Vec::new();
-        if !self.solution.is_empty() {
-            answers.push(Suggestion::new("yes or no: whether the goal of the task is reached", ""));
-        }
         let start = self.start.play(&[], Vec::new(), self.start.at);
         let has_no_faults = start.is_some_and(|run| repair_all(run.world()).is_empty());
         if has_no_faults {
@@ -128,6 +144,9 @@ impl Outline {
         } else {
             answers.push(self.could_win(", once all are back", r#", "all_back": true"#));
             answers.push(self.could_win(", while crashes and cuts stay", ""));
+        }
+        if !self.solution.is_empty() {
+            answers.push(Suggestion::new("yes or no: whether the goal of the task is reached", YES_OR_NO));
         }
         answers.push(Suggestion::new(
             "the servers that become the leader",
@@ -191,9 +210,12 @@ impl Outline {
     }
 
     /// Writes the file of the lesson. Without a solution it has only the question, and no cards or task.
-    fn lesson_json(&self, form: &LessonForm) -> String {
+    fn lesson_json(&self, form: &LessonForm, part_names: &[Option<String>]) -> String {
         let goal = if form.goal.is_empty() { "{}" } else { &form.goal };
-        let answer = if form.answer.is_empty() { yes_or_no(goal) } else { form.answer.clone() };
+        let answer = match form.answer.as_str() {
+            "" | YES_OR_NO => yes_or_no(goal),
+            other => other.to_owned(),
+        };
         let until = self.until.as_millis_f64().to_string();
         let title = if self.solution.is_empty() { QUESTION_TITLE } else { form.title.trim() };
         let mut file = vec![
@@ -222,6 +244,9 @@ impl Outline {
                 ("wrong", "[[]]".to_owned()),
                 ("until_ms", until),
             ];
+            if !part_names.is_empty() {
+                task.push(("parts", json(&part_names)));
+            }
             if form.only_small_moves {
                 task.push(("only_small_moves", json(&true)));
             }
@@ -240,6 +265,14 @@ impl Outline {
 
 fn has_step(scenario: &Scenario, at: Micros, command: &Command) -> bool {
     scenario.steps.iter().any(|step| step.at == at && step.command == *command)
+}
+
+/// Shortens the name of a goal to the length of a label. A key and a value can make it longer.
+fn as_label(name: &str) -> String {
+    if name.chars().count() <= limits::LABEL_CHARS {
+        return name.to_owned();
+    }
+    name.chars().take(limits::LABEL_CHARS - 1).chain(['…']).collect()
 }
 
 /// Returns the items of a field that has a line for each.
@@ -290,7 +323,7 @@ fn yes_or_no(goal: &str) -> String {
     // Choices are judged at the end of the run, when the goal may be false again. A sequence remembers that it was true.
     let goal = format!(r#"{{ "then": [{goal}] }}"#);
     format!(
-        r#"{{ "choices": [{{ "say": "Yes.", "when": {goal} }}, {{ "say": "No.", "when": {{ "not": {goal} }} }}] }}"#
+        r#"{{ "choices": [{{ "say": "{YES}", "when": {goal} }}, {{ "say": "{NO}", "when": {{ "not": {goal} }} }}] }}"#
     )
 }
 
@@ -299,10 +332,8 @@ fn is_worth_asking(lesson: &Lesson) -> bool {
     let nodes = lesson.start.scenario.setup.nodes as usize;
     match lesson.answer() {
         None => false,
-        // A lone question may always ask who could win, so that every moment offers at least one question.
-        Some(_) if lesson.tasks.is_empty() && matches!(lesson.prediction.answer, Question::CouldWin(_)) => {
-            true
-        }
+        // A lesson may always ask who could win, so that every moment offers a question that gives no solution away.
+        Some(_) if matches!(lesson.prediction.answer, Question::CouldWin(_)) => true,
         Some(RightAnswer::Nodes(right)) => !right.is_empty() && right.len() < nodes,
         Some(RightAnswer::Entries(_, entries)) if entries.is_empty() => false,
         Some(RightAnswer::Entries(_, entries)) => {

@@ -4,6 +4,7 @@ use std::borrow::Borrow;
 
 use mini_raft_core::lesson::{Lesson, Question};
 use mini_raft_core::sim::World;
+use mini_raft_course::authoring::{NO, QUESTION_TITLE, YES};
 
 use super::{enumerated, sentences};
 use crate::i18n::{Phrase, translate, translation_in};
@@ -23,12 +24,23 @@ pub const PROGRESS_OPENED: Phrase = phrase!("Your progress in the lessons now in
 
 /// Returns a text of this lesson as the student reads it. What a teacher has written stays as it is.
 pub fn words(unit: Unit, text: &str) -> &str {
-    if unit == Unit::Own { text } else { translate(text) }
+    match (unit, text) {
+        // The page has written this title.
+        (Unit::Own, QUESTION_TITLE) => t!("title of a teacher's lesson" => "A question"),
+        (Unit::Own, _) => text,
+        _ => translate(text),
+    }
 }
 
 /// Like [`words`], for a choice. Its context is the title, because the word for "Yes." may depend on the question.
 pub fn choice<'t>(unit: Unit, lesson: &Lesson, text: &'t str) -> &'t str {
-    if unit == Unit::Own { text } else { translation_in(&lesson.title, text).unwrap_or(text) }
+    match (unit, text) {
+        // The page has written these two choices.
+        (Unit::Own, YES) => t!("answer to any question" => "Yes."),
+        (Unit::Own, NO) => t!("answer to any question" => "No."),
+        (Unit::Own, _) => text,
+        _ => translation_in(&lesson.title, text).unwrap_or(text),
+    }
 }
 
 /// Joins the parts of an answer.

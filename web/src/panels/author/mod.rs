@@ -35,7 +35,9 @@ const PLAY_ON: &str = "What you did by hand has had no effect yet that could be 
 const TOO_LONG: &str = "This run is too long for a lesson. Start it again, and do your steps earlier.";
 /// What to do if the browser does not store the form.
 const NOT_STORED: &str =
-    "The browser cannot store these texts, so a reload loses them. Save the lesson as a file.";
+    "The browser cannot store these texts, so save the lesson as a file before you leave the page.";
+/// What follows from a question that the solution answers.
+const REVEALS: &str = "To show this answer, the lesson plays your solution before the task.";
 /// What a list shows in place of a choice that the run no longer offers.
 const CHOOSE_AGAIN: &str = "Choose again: your earlier choice does not fit this run";
 /// The name of the lesson's file.
@@ -140,10 +142,12 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
             <TextField name=label::ASK rows=2 form of={|form| &mut form.ask}/>
             <ChoiceField name=label::ANSWER choices=answers suggestions form of={|form| &mut form.answer}/>
             <p class="author-key" role="status">{move || named(&right_answer.read())}</p>
+            <p class="warning" hidden=move || !form.read().reveals_solution()>{REVEALS}</p>
             <TextField name=label::BECAUSE rows=2 form of={|form| &mut form.because}/>
             {(!only_asks).then(|| view! {
                 <TextField name=label::SAY rows=2 form of={|form| &mut form.say}/>
                 <ChoiceField name=label::GOAL choices=goals suggestions form of={|form| &mut form.goal}/>
+                <OwnGoalName form/>
                 {has_only_small_moves.then(|| view! { <OnlySmallMoves form/> })}
                 <TextField name=label::HINTS rows=3 form of={|form| &mut form.hints}/>
                 <TextField name=label::IDEA rows=2 form of={|form| &mut form.idea}/>
@@ -164,6 +168,22 @@ fn TextField(name: &'static str, rows: u32, form: RwSignal<LessonForm>, of: Form
         <label>
             <span>{name}</span>
             <textarea rows=rows prop:value=text on:input=move |event| form.update(|form| *of(form) = event_target_value(&event))></textarea>
+        </label>
+    }
+}
+
+/// The line that students read as their goal. While it is empty, it shows the name that they get instead.
+#[component]
+fn OwnGoalName(form: RwSignal<LessonForm>) -> impl IntoView {
+    view! {
+        <label>
+            <span>{label::OWN_GOAL_NAME}</span>
+            <input
+                type="text"
+                placeholder=move || named(&form.read().goal_name)
+                prop:value=form.get_untracked().own_goal_name
+                on:input=move |event| form.update(|form| form.own_goal_name = event_target_value(&event))
+            />
         </label>
     }
 }

@@ -79,7 +79,9 @@ fn outline(run: &ActiveRun, form: &LessonForm) -> Option<Outline> {
     let mut outline = if form.only_asks {
         Outline::of_moment(&run.scenario, run.timeline())
     } else {
-        Outline::of_run(&run.scenario, run.timeline())?
+        // A run that was opened from its link has the teacher's actions as steps of its scenario.
+        Outline::of_run(&run.scenario, run.timeline())
+            .or_else(|| Outline::of_run(&run.without_shared_actions(), run.timeline()))?
     };
     outline.sites.clone_from(&run.sites);
     Some(outline)

@@ -1,12 +1,16 @@
 //! Compares a run with the scenario that began it, and writes it as a scenario.
 
-use mini_raft_core::scenario::{Check, Expect, KeyMoment, Scenario, Step, library, limits};
+use std::ops::Range;
+
+use mini_raft_core::scenario::{Builtin, Check, Expect, KeyMoment, Scenario, Step, library, limits};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
 use mini_raft_course::faq::headings;
+use mini_raft_course::moves::by_hand::GAP;
 use mini_raft_course::typed_logs::TypedNames;
 
 use super::ActiveRun;
+use crate::session::play_scenario;
 use crate::text;
 
 impl ActiveRun {
@@ -32,6 +36,38 @@ impl ActiveRun {
         let about = TypedNames::of(&self.scenario)
             .after(&format!("{}, changed by hand.", text::scenario(&scenario.name)));
         Scenario { name: branch_name.unwrap_or_else(|| scenario.name.clone()), about, ..scenario }
+    }
+
+    /// Returns the scenario without what somebody did by hand before sharing it, as far as the page can tell that.
+    pub(in crate::session) fn without_shared_actions(&self) -> Scenario {
+        let mut given = self.scenario.clone();
+        if self.faq_entry.is_some() || self.lesson_to_return_to().is_some() || self.counterexample.is_some() {
+            return given;
+        }
+        if self.began_by_hand {
+            given.steps.retain(|step| step.at <= self.earliest);
+        } else if play_scenario::is(&given) {
+            given.steps.retain(|step| play_scenario::is_scripted(&step.command));
+        } else if let Some(known) = library().iter().map(Builtin::scenario).find(|it| it.name == given.name) {
+            given.steps.retain(|step| known.steps.contains(step));
+        }
+        given
+    }
+
+    /// Returns the time from just before the first action by hand to the present moment. `None` if nobody has acted yet.
+    pub(in crate::session) fn own_scene(&self) -> Option<Range<Micros>> {
+        let given = match self.library_index {
+            Some(_) => self.scenario.steps.clone(),
+            None => self.without_shared_actions().steps,
+        };
+        let mut done = self.present().journal().iter();
+        let (first, _) =
+            done.find(|(at, command)| !given.iter().any(|step| step.at == *at && step.command == *command))?;
+        // Playback gives a message about a second, which is enough to take the stage in.
+        let (_, latency) = self.scenario.setup.network.latency;
+        let lead = if self.began_by_hand { GAP } else { latency.max(Micros::from_millis(1)) };
+        let start = Micros(first.0.saturating_sub(lead.0)).max(self.earliest);
+        (start < self.now()).then(|| start..self.now())
     }
 
     /// Whether the present branch is that of the run's own scenario.

@@ -20,18 +20,19 @@ pub(super) fn trace(scenario: &Scenario) -> String {
     lines
 }
 
-/// Turns a name into a part of a file or function name. `gap` replaces everything other than letters and digits.
+/// Turns a name into a part of a file or function name. `gap` replaces everything other than the letters and
+/// digits of any script.
 pub(super) fn slug(name: &str, gap: char) -> String {
-    const LENGTH_MAX: usize = 60;
+    const BYTES_MAX: usize = 60;
     let mut slug = String::new();
     for char in name.chars() {
-        if char.is_ascii_alphanumeric() {
+        if char.is_alphanumeric() {
             slug.push(char.to_ascii_lowercase());
         } else if !slug.is_empty() && !slug.ends_with(gap) {
             slug.push(gap);
         }
     }
-    slug.truncate(LENGTH_MAX);
+    slug.truncate(slug.floor_char_boundary(BYTES_MAX));
     slug.trim_end_matches(gap).to_owned()
 }
 
@@ -46,7 +47,7 @@ pub(super) fn rust_test(scenario: &Scenario) -> String {
         fence.push('#');
     }
     let name = one_line(&scenario.name);
-    let function = slug(&scenario.name, '_');
+    let function = slug(&scenario.name.replace(|char: char| !char.is_ascii(), " "), '_');
     format!(
         r###"//! A run saved from the Mini-Raft laboratory: {name}.
 
@@ -196,7 +197,9 @@ mod tests {
     #[test]
     fn names_become_names_of_files() {
         assert_eq!(slug("Five nodes, and a client!", '-'), "five-nodes-and-a-client");
-        assert_eq!(slug("  ÄÖ ", '-'), "");
+        assert_eq!(slug("  谁能当选？（二） ", '-'), "谁能当选-二");
+        assert_eq!(slug(" ../ ", '-'), "");
+        assert_eq!(slug(&format!("a{}", "选".repeat(40)), '-').len(), 58);
         assert_eq!(slug(&"ab ".repeat(40), '_').len(), 59);
     }
 

@@ -1,8 +1,9 @@
 //! The course follows the page's language, and what it stores does not.
 
-use mini_raft_core::lesson::library;
+use mini_raft_core::lesson::{Lesson, library};
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Page;
+use mini_raft_course::authoring::LessonForm;
 use serde_json::{Map, json};
 
 use super::session;
@@ -85,4 +86,16 @@ fn the_glossary_finds_the_spellings_of_a_language_and_the_english_ones() {
     assert_eq!(found("Журнал, журналист, the leader"), [("Журнал", "log"), ("leader", "leader")]);
     assert_eq!([glossary::name(log), glossary::meaning(log)], ["日志", "日志是更改的列表。"]);
     assert_eq!(glossary::definition("leader").map(glossary::name), Some("leader"));
+}
+
+#[test]
+fn the_choices_that_the_page_has_written_for_a_teacher_are_translated() {
+    let teacher = super::by_hand::at_c();
+    let offered = crate::session::lesson_suggestions(teacher.run());
+    let form = LessonForm { goal: offered.goals[0].json.clone(), ..LessonForm::sample() };
+    let (file, _) = crate::session::lesson_draft(teacher.run(), &form);
+    let lesson = Lesson::from_json(&file).expect("a lesson");
+    translate(&[("answer to any question\u{4}Yes.", "是。"), ("answer to any question\u{4}No.", "否。")]);
+    let names = choices(Unit::Own, &lesson, teacher.world()).into_iter().map(|(_, name)| name);
+    assert_eq!(names.collect::<Vec<_>>(), ["是。", "否。"]);
 }

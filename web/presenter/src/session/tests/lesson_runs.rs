@@ -268,5 +268,5 @@ fn the_default_goal_does_not_deny_the_crown_of_an_old_leader() {
     session.update(CourseMsg::Show);
     play_until(&mut session, "the goal", |session| !session.player.is_playing());
     assert!(session.stage().nodes[old.0 as usize].is_deposed);
-    assert_eq!(card(&session).parts[1].name, format!("{old} is not the newest running leader"));
+    assert_eq!(card(&session).parts[0].name, format!("another server than {old} leads"));
 }

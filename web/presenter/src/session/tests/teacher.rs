@@ -5,8 +5,9 @@ use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::parts::Part;
 use mini_raft_course::what_if::repair::Back;
 
+use super::by_hand::{at_c, at_task_of};
 use super::*;
-use crate::msg::CourseMsg;
+use crate::msg::{CourseMsg, PageView, ShareMsg};
 use crate::panels::lesson::view::lesson_view;
 use crate::panels::what_if::view::{Chance, Overlays, what_if_view};
 
@@ -208,4 +209,83 @@ fn a_lone_question_begins_after_the_actions_of_the_teacher() {
     question_suggestions(teacher.run()).fit(&mut form);
     let student = student("", &lesson_draft(teacher.run(), &form).0);
     assert_eq!((student.now(), student.run().event_count()), (teacher.now(), teacher.run().event_count()));
+}
+
+/// Crashes the leader of this run, and waits for the next one.
+fn after_crash_of_leader(mut session: PageSession) -> PageSession {
+    session.update(PlaybackMsg::RunTo { at_us: 1_500_000 });
+    session.update(ClusterMsg::Crash(session.world().leader().expect("a leader").0));
+    session.update(PlaybackMsg::RunTo { at_us: 4_000_000 });
+    session
+}
+
+/// Returns a lecture, a run of Play and one of the laboratory, in each of which a teacher has acted.
+fn teachers() -> [PageSession; 3] {
+    [
+        at_c(),
+        after_crash_of_leader(PageSession::in_view(PageView::Play, 1.0)),
+        after_crash_of_leader(session()),
+    ]
+}
+
+fn default_form(teacher: &PageSession) -> LessonForm {
+    let mut form = LessonForm::sample();
+    lesson_suggestions(teacher.run()).fit(&mut form);
+    form
+}
+
+#[test]
+fn a_run_that_was_opened_from_its_link_offers_the_same_lesson() {
+    for mut teacher in teachers() {
+        teacher.update(ShareMsg::Refresh);
+        let next_day = at_link(&teacher.share.fragment);
+        let [before, after] = [&teacher, &next_day].map(|it| lesson_suggestions(it.run()));
+        assert!(!after.steps.is_empty() && !after.goals.is_empty());
+        assert_eq!((before.steps, before.goals), (after.steps, after.goals));
+        assert_eq!(lesson_draft(next_day.run(), &default_form(&next_day)).1, [""; 0]);
+    }
+    assert_eq!(
+        lesson_suggestions(at_link("#s=paper_figure8_d").run()).steps.first().map(String::is_empty),
+        Some(false)
+    );
+}
+
+#[test]
+fn the_default_question_does_not_play_the_solution() {
+    for teacher in teachers() {
+        let chosen = default_form(&teacher);
+        assert!(!chosen.reveals_solution() && form(&teacher, "yes or no").reveals_solution());
+        let mut student = student("", &lesson_draft(teacher.run(), &chosen).0);
+        let start = student.now();
+        student.update(CourseMsg::Proceed);
+        student.update(CourseMsg::Answer(Vec::new()));
+        for _ in 0..3 {
+            if student.page() != Some(Page::Task(0)) {
+                student.update(CourseMsg::Proceed);
+                play_until(&mut student, "a pause", |student| {
+                    assert_eq!(student.now(), start);
+                    !student.player.is_playing()
+                });
+            }
+        }
+        assert_eq!(student.page(), Some(Page::Task(0)));
+    }
+}
+
+#[test]
+fn students_read_each_goal_as_one_line_that_the_teacher_has_seen() {
+    let lines = |teacher: &PageSession, form: &LessonForm| -> Vec<String> {
+        let student = at_task_of(lesson_draft(teacher.run(), form).0);
+        lesson_view(&student).expect("a card").parts.into_iter().map(|part| part.name).collect()
+    };
+    for teacher in [teacher(FIGURE_8_C, 0), after_crash_of_leader(session())] {
+        let offered = lesson_suggestions(teacher.run());
+        for goal in &offered.goals {
+            let mut form = LessonForm { goal: goal.json.clone(), ..LessonForm::sample() };
+            offered.fit(&mut form);
+            assert_eq!(lines(&teacher, &form), [&*goal.name]);
+            form.own_goal_name = "换一个领导者".to_owned();
+            assert_eq!(lines(&teacher, &form), ["换一个领导者"]);
+        }
+    }
 }
