@@ -495,9 +495,9 @@ impl PageSession {
             self.selection.select(selection, &mut self.player);
             self.selection.close_strip(&mut self.player);
         }
-        // These three explain a violation themselves, so the break-point must not interrupt them.
+        // These explain a violation themselves, so the break-point must not interrupt them.
         self.player.breakpoints.ignores_violations =
-            self.shows_lesson() || self.faq_entry().is_some() || is_log;
+            self.shows_lesson() || self.faq_entry().is_some() || is_log || self.run().is_by_hand();
     }
 
     /// Like `propagate`, but also pauses where a step of the lesson has come true.

@@ -95,10 +95,11 @@ impl ChecksView {
 /// Returns the results of the checks. While all hold, it also says why the servers' differences do no harm.
 pub fn checks_view(session: &PageSession) -> ChecksView {
     let mut view = checks_view_of(session.run().present().checks());
-    let has_card = session.counterexample().is_some_and(|case| !case.is_changed(session.run()));
-    view.is_explained = has_card || session.shows_lesson() || session.faq_entry().is_some();
+    let has_case = session.counterexample().is_some_and(|case| !case.is_changed(session.run()));
+    let has_card = has_case || session.shows_lesson() || session.faq_entry().is_some();
+    view.is_explained = has_card || session.run().began_by_hand;
     view.has_lost_commit = has_lost_commit(session.world());
-    if view.holds() == Some(true) && !view.is_explained {
+    if view.holds() == Some(true) && !has_card {
         view.why_harmless = difference(session.world()).map(text::entry::difference).unwrap_or_default();
     }
     for detail in &mut view.details {

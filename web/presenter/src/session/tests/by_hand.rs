@@ -11,6 +11,7 @@ use mini_raft_sim::servers::log_of;
 use super::*;
 use crate::msg::{BranchMsg, ByHandMsg, CourseMsg, ShareMsg};
 use crate::panels::by_hand::view::by_hand_view;
+use crate::panels::checks::view::checks_view;
 use crate::panels::stage::drawing::drawing;
 use crate::panels::stage::figure::Figure;
 use crate::panels::stage::scene::scene;
@@ -372,4 +373,17 @@ fn the_figures_of_the_library_have_the_logs_of_the_paper() {
         }
         assert_eq!(seen, [first, &[last]].concat());
     }
+}
+
+#[test]
+fn a_move_that_breaks_a_guarantee_plays_to_its_end() {
+    let mut session = at_c();
+    session.update(ByHandMsg::SwitchRule("commit-only-current-term"));
+    let (_, ask) = by_hand_view(&session).offer.expect("it stands at (c)");
+    after(&mut session, ByHandMsg::Make(ask));
+    make(&mut session, "crash 1, restart 5, lead 5");
+    let checks = checks_view(&session);
+    assert!(checks.violations > 0 && checks.is_explained);
+    assert!(by_hand_view(&session).waits);
+    assert_eq!(session.notice().title, "");
 }
