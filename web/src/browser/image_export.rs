@@ -1,10 +1,11 @@
-//! Saves a drawing of the page as a picture: an `<svg>`, the canvas that lies over it, and another `<svg>` beside it.
+//! Saves a drawing of the page as a picture: an `<svg>`, the canvas that lies over it, and others below it.
 
 use js_sys::Promise;
 use leptos::prelude::{document, window};
+use mini_raft_presenter::panels::stage::slide::PICTURE_WIDTH;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
-    Blob, CanvasRenderingContext2d, CssStyleDeclaration, DomRect, Element, HtmlCanvasElement, HtmlElement,
+    Blob, CanvasRenderingContext2d, CssStyleDeclaration, Element, HtmlCanvasElement, HtmlElement,
     HtmlImageElement, Url, XmlSerializer,
 };
 
@@ -22,6 +23,11 @@ const STYLES: &str = "fill fill-opacity stroke stroke-width stroke-dasharray str
 const FRAMES_TO_DRAW: u32 = 5;
 /// Pixels of a PNG file for each pixel of the page, so that it can be printed.
 const PNG_SCALE: f64 = 2.0;
+/// The height up to which a drawing is enlarged to fill the width of a picture.
+const ENLARGED_HEIGHT_MAX: f64 = 520.0;
+/// What may tell about the stage, in the order in which one takes the place of the next.
+const NARRATORS: [&str; 4] =
+    [".notice[data-tone=moment] p", ".caption > p", ".move-note > span", ".stage-note > span"];
 
 /// The format of a saved picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,15 +48,23 @@ impl PictureFormat {
     }
 }
 
-/// Saves the first visible `<svg>` that matches the selector as a file, with the one that matches `beside` on its right.
-/// `name` has no ending.
+/// Returns the words with which the page tells about the stage now. They may be empty.
+pub fn words_of_stage() -> String {
+    let Some(run) = find(".run") else { return String::new() };
+    let mut narrators = NARRATORS.into_iter().map(|selector| find_all(&run, selector));
+    let parts = narrators.find(|parts| !parts.is_empty()).unwrap_or_default();
+    parts.iter().filter_map(|part| part.text_content()).collect::<Vec<_>>().join(" ")
+}
+
+/// Saves the first visible `<svg>` that matches the selector as a file. With `below`, the picture is a column of
+/// [`PICTURE_WIDTH`], in which all that match it follow. `name` has no ending.
 ///
 /// # Errors
 /// Returns what the browser has thrown, or that there is no such drawing.
 pub async fn save_picture(
     name: &str,
     selector: &str,
-    beside: Option<&str>,
+    below: Option<&str>,
     format: PictureFormat,
 ) -> Result<(), JsValue> {
     // The caller may have only just added the drawing to the page.
@@ -62,21 +76,25 @@ pub async fn save_picture(
         find_all(&page, selector).into_iter().find(is_shown).ok_or("the drawing is not on the page")?;
     let overlay: Option<HtmlCanvasElement> =
         find(&format!("{selector} ~ canvas")).map(JsCast::unchecked_into);
-    let size = drawing.get_bounding_client_rect();
-    let mut drawings = vec![drawing];
-    if let Some(beside) = beside {
-        drawings.extend(find_all(&page, beside));
+    let width = if below.is_some() { PICTURE_WIDTH } else { drawing.get_bounding_client_rect().width() };
+    let first_height = height_in_column(&drawing, width, ENLARGED_HEIGHT_MAX);
+    let mut rows = vec![(drawing, first_height)];
+    for other in below.map(|below| find_all(&page, below)).unwrap_or_default() {
+        let height = height_in_column(&other, width, 0.0);
+        rows.push((other, height));
     }
-    let (mut svg, total_width) = as_svg(&drawings, size.height())?;
+    let (mut svg, height) = as_svg(&rows, width)?;
     let content = match format {
-        PictureFormat::Png => as_png(&svg, total_width, overlay, &size).await?,
+        PictureFormat::Png => as_png(&svg, (width, height), overlay, first_height).await?,
         PictureFormat::Svg => {
             // The canvas is added to the SVG's text, because the page's Content-Security-Policy would block an
             // `<image>` element.
             if let Some((overlay, end)) = overlay.zip(svg.rfind("</svg>")) {
                 let url = overlay.to_data_url()?;
-                let width = size.width();
-                svg.insert_str(end, &format!(r#"<image width="{width}" height="100%" href="{url}"/>"#));
+                svg.insert_str(
+                    end,
+                    &format!(r#"<image width="100%" height="{first_height}" href="{url}"/>"#),
+                );
             }
             blob(SVG_TYPE, &svg)?
         }
@@ -88,27 +106,32 @@ fn is_shown(drawing: &HtmlElement) -> bool {
     drawing.get_bounding_client_rect().height() > 0.0
 }
 
-/// Returns one SVG of this height with the drawings side by side, and its width.
-fn as_svg(drawings: &[HtmlElement], height: f64) -> Result<(String, f64), JsValue> {
+/// Returns the height of a drawing that fits into this width. It grows at most to `enlarged_max`.
+fn height_in_column(drawing: &HtmlElement, width: f64, enlarged_max: f64) -> f64 {
+    let size = drawing.get_bounding_client_rect();
+    (size.height() * width / size.width()).min(size.height().max(enlarged_max))
+}
+
+/// Returns one SVG of this width, and its height. Each drawing stands in the middle of a row of the given height.
+fn as_svg(rows: &[(HtmlElement, f64)], width: f64) -> Result<(String, f64), JsValue> {
     let mut content = String::new();
-    let mut left = 0.0;
-    for drawing in drawings {
+    let mut top = 0.0;
+    for (drawing, height) in rows {
         let size = drawing.get_bounding_client_rect();
         let copy = styled_copy(drawing)?;
-        let width = size.width() * height / size.height();
-        for (name, value) in [("x", left), ("width", width), ("height", height)] {
+        for (name, value) in [("y", top), ("width", width), ("height", *height)] {
             copy.set_attribute(name, &value.to_string())?;
         }
         if !copy.has_attribute("viewBox") {
             copy.set_attribute("viewBox", &format!("0 0 {} {}", size.width(), size.height()))?;
         }
         content += &XmlSerializer::new()?.serialize_to_string(&copy)?.replace(is_outside_xml, "\u{fffd}");
-        left += width;
+        top += height;
     }
     let body = document().body().ok_or("no body")?;
     let colour = style_of(&body)?.get_property_value("background-color")?;
     let paper = format!(r#"<rect width="100%" height="100%" fill="{colour}"/>"#);
-    Ok((format!(r#"<svg xmlns="{SVG}" width="{left}" height="{height}">{paper}{content}</svg>"#), left))
+    Ok((format!(r#"<svg xmlns="{SVG}" width="{width}" height="{top}">{paper}{content}</svg>"#), top))
 }
 
 /// Whether XML has no way to write this character. A key or a value may contain it, and the browser does not check.
@@ -138,16 +161,16 @@ fn styled_copy(drawing: &Element) -> Result<Element, JsValue> {
     Ok(copy)
 }
 
-/// Paints an SVG of this width as a PNG. `overlay` is a canvas that lies over the SVG's first drawing, and `size` is
-/// the size of that drawing.
+/// Paints an SVG of this size as a PNG. `overlay` is a canvas that lies over the SVG's first row, whose height is
+/// `covered_height`.
 async fn as_png(
     svg: &str,
-    width: f64,
+    (width, height): (f64, f64),
     overlay: Option<HtmlCanvasElement>,
-    size: &DomRect,
+    covered_height: f64,
 ) -> Result<Blob, JsValue> {
-    let [width, covered_width, height] =
-        [width, size.width(), size.height()].map(|length| (length * PNG_SCALE).floor());
+    let [width, height, covered_height] =
+        [width, height, covered_height].map(|length| (length * PNG_SCALE).floor());
     let canvas: HtmlCanvasElement = document().create_element("canvas")?.unchecked_into();
     canvas.set_width(width as u32);
     canvas.set_height(height as u32);
@@ -157,8 +180,8 @@ async fn as_png(
         // Like the drawing, it keeps its proportions.
         let own_width = f64::from(overlay.width());
         let own_height = f64::from(overlay.height());
-        let scale = (covered_width / own_width).min(height / own_height);
-        let (x, y) = ((covered_width - own_width * scale) / 2.0, (height - own_height * scale) / 2.0);
+        let scale = (width / own_width).min(covered_height / own_height);
+        let (x, y) = ((width - own_width * scale) / 2.0, (covered_height - own_height * scale) / 2.0);
         context.draw_image_with_html_canvas_element_and_dw_and_dh(
             &overlay,
             x,

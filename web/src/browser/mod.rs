@@ -43,7 +43,7 @@ pub use self::focus::{
     focus_without_scrolling, follow_focus, is_inside, may_take_focus,
 };
 pub use self::forms::submit_forms;
-pub use self::image_export::{PictureFormat, save_picture};
+pub use self::image_export::{PictureFormat, save_picture, words_of_stage};
 pub use self::input_method::leave_keys_to_input_method;
 pub use self::language::{
     ENGLISH, Language, language, languages, load_catalogue, own_tag, preferred_language, set_language,

@@ -42,7 +42,7 @@ use crate::panels::stage::figure::Tone;
 use crate::panels::stage::groups::GroupKind;
 use crate::panels::stage::note::Rank;
 use crate::panels::stage::scene::{Scene, scene};
-use crate::panels::stage::slide::slide_logs;
+use crate::panels::stage::slide::{PICTURE_WIDTH, slide_logs};
 use crate::panels::state_machines::view::{RequestState, state_view};
 use crate::session::{EXAMPLE_LOG, Movement, PageSession};
 use crate::test_support::opened;
@@ -286,7 +286,7 @@ impl<'a> Screen<'a> {
         }
         marks.sort_unstable();
         let saved = Vec::from_iter(
-            slide_logs(self.session, &self.scene, &[]).pictures.into_iter().map(|it| it.kind.name()),
+            slide_logs(self.session, PICTURE_WIDTH, &[]).pictures.into_iter().map(|it| it.kind.name()),
         );
         let holds = saved.iter().copied().eq(marks.iter().map(|it| it.2).chain(["logs"]));
         self.agree("entries in the picture", holds, &(saved, marks));
@@ -361,7 +361,8 @@ impl<'a> Screen<'a> {
     fn compare_health(&mut self) {
         let overview = overview(self.session.analysis());
         let health = overview.health;
-        let has_leader = matches!(health, Health::Healthy | Health::SeveralLeaders | Health::Degraded);
+        let is_degraded = matches!(health, Health::Degraded | Health::Disrupted(_));
+        let has_leader = is_degraded || matches!(health, Health::Healthy | Health::SeveralLeaders);
         let is_stuck = health == Health::NoMajority;
         if health == Health::Healthy {
             self.agree("leaders of a healthy cluster", overview.leaders == 1, &overview);
@@ -369,7 +370,7 @@ impl<'a> Screen<'a> {
         if let Statement::State(state) = &self.statement {
             let holds = match state {
                 State::Leading { .. } | State::Copying { .. } => has_leader,
-                State::Degraded { .. } | State::FollowerCutOff { .. } => health == Health::Degraded,
+                State::Degraded { .. } | State::FollowerCutOff { .. } => is_degraded,
                 State::NoLeader | State::LeaderCutOff { .. } | State::LeaderPaused { .. } => {
                     health == Health::NoLeader
                 }
@@ -520,7 +521,7 @@ fn a_saved_picture_of_a_message_log_has_the_entries_of_the_screen() {
     session.read_recording(|| false);
     let rows = logs_of(&session, COLUMNS, text::payload_label).rows;
     let shown = rows.iter().flat_map(|row| cell_views(row, None, None)).map(|cell| cell.picture.mark.name());
-    let saved = slide_logs(&session, &Scene::default(), &[])
+    let saved = slide_logs(&session, PICTURE_WIDTH, &[])
         .pictures
         .into_iter()
         .map(|it| it.kind.name())

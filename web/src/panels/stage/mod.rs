@@ -46,7 +46,7 @@ use self::messages::Messages;
 use self::nodes::Nodes;
 pub use self::nodes::node_shapes;
 use self::pictures::Pictures;
-pub use self::pictures::{SlideLogs, picture};
+pub use self::pictures::{BelowSavedStage, picture};
 use self::pointer::Pointer;
 use self::power::PowerButtons;
 pub use self::still::StillStage;

@@ -1,9 +1,10 @@
-//! The pictures around the servers: sides, clients and badges, and the logs of a saved picture.
+//! The pictures around the servers: sides, clients and badges, and the parts of a saved picture.
 
 use leptos::prelude::*;
 use mini_raft_presenter::panels::stage::figure::{Figure, Picture};
-use mini_raft_presenter::panels::stage::slide::slide_logs;
+use mini_raft_presenter::panels::stage::slide::{PICTURE_WIDTH, SlidePart, slide_caption, slide_logs};
 
+use crate::browser;
 use crate::state::{Refresh, use_run, use_shared};
 use crate::ui::{For, named};
 
@@ -13,18 +14,18 @@ pub(super) fn Pictures(pictures: Signal<Vec<Picture>>) -> impl IntoView {
     view! { <g class="pictures"><For each=move || pictures.get() key=Picture::clone children=picture/></g> }
 }
 
-/// The logs for a saved picture of the stage.
+/// What stands below the stage in a saved picture: the words that the page shows now, and the logs.
 #[component]
-pub fn SlideLogs() -> impl IntoView {
+pub fn BelowSavedStage() -> impl IntoView {
     let shared = use_shared();
-    let logs = use_run().view(Refresh::Event, move |session| {
-        slide_logs(session, &shared.scene.read(), &shared.what_if.read().safe)
-    });
-    view! {
-        <svg class="slide-logs" width=move || logs.read().size.0 height=move || logs.read().size.1>
-            <Pictures pictures=Signal::derive(move || logs.get().pictures)/>
-        </svg>
-    }
+    let caption = slide_caption(&browser::words_of_stage());
+    let logs = use_run()
+        .view(Refresh::Event, move |session| slide_logs(session, PICTURE_WIDTH, &shared.what_if.read().safe));
+    view! { {slide_part(caption)} {move || slide_part(logs.get())} }
+}
+
+fn slide_part(SlidePart { size: (width, height), pictures }: SlidePart) -> impl IntoView {
+    view! { <svg class="slide-logs" width=width height=height><Pictures pictures=Signal::stored(pictures)/></svg> }
 }
 
 /// Draws a picture as a group of paths and texts. If it has a sentence, screen readers read that.

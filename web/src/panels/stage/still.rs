@@ -6,7 +6,7 @@ use mini_raft_presenter::cluster_view::nodes::StageView;
 use mini_raft_presenter::panels::stage::badge::badges;
 use mini_raft_presenter::panels::stage::drawing::{Drawing, drawing};
 use mini_raft_presenter::panels::stage::scene::Scene;
-use mini_raft_presenter::panels::stage::slide::SlideLogs;
+use mini_raft_presenter::panels::stage::slide::SlidePart;
 use mini_raft_presenter::panels::stage::view::links_view;
 use mini_raft_presenter::panels::stage::waiting::{WaitingLink, footnotes, stacks};
 use mini_raft_presenter::panels::what_if::view::WhatIfView;
@@ -22,7 +22,7 @@ pub fn StillStage(
     stage: StageView,
     scene: Scene,
     waiting: Vec<WaitingLink>,
-    logs: SlideLogs,
+    logs: SlidePart,
 ) -> impl IntoView {
     let badges = badges(&scene, &stage.nodes, &WhatIfView::default(), Parts::of(&[]));
     let Drawing { background, badges, taken, .. } = drawing(&scene, &badges);

@@ -4,12 +4,14 @@ use crate::cluster_view::nodes::StageView;
 use crate::msg::{ByHandMsg, Msg};
 use crate::panels::by_hand::view::{ByHandView, by_hand_view};
 use crate::panels::stage::scene::{Scene, scene_on};
-use crate::panels::stage::slide::{SlideLogs, slide_logs};
+use crate::panels::stage::slide::{SlidePart, slide_logs};
 use crate::panels::stage::waiting::{WaitingLink, waiting_links};
 use crate::session::{Movement, Narration, PageSession, Screen};
 
 /// The size of the stage on a slide, in CSS pixels. The page has more room than this, so the labels grow.
 const STAGE: (f64, f64) = (560.0, 520.0);
+/// The width that the logs have on a slide.
+const LOGS_WIDTH: f64 = 540.0;
 
 /// The page after one move.
 #[derive(Clone, Debug, PartialEq)]
@@ -18,7 +20,7 @@ pub struct Slide {
     pub stage: StageView,
     pub scene: Scene,
     pub waiting: Vec<WaitingLink>,
-    pub logs: SlideLogs,
+    pub logs: SlidePart,
 }
 
 /// Whether the run began as a lecture and has moves. An open question is printed instead.
@@ -47,7 +49,7 @@ pub fn slides(session: &PageSession) -> Vec<Slide> {
             stage: lecture.stage(),
             scene: scene_on(&lecture, Screen { narration: Narration::Move, ..session.screen() }),
             waiting: waiting_links(&lecture),
-            logs: slide_logs(&lecture, &Scene::default(), &[]),
+            logs: slide_logs(&lecture, LOGS_WIDTH, &[]),
         });
     }
     slides

@@ -1,11 +1,9 @@
-//! The logs as they stand beside the stage in a saved picture. Those on the page are HTML, which a picture cannot hold.
+//! The logs and the caption of a slide or a saved picture. Those on the page are HTML, which a picture cannot hold.
 
 use mini_raft_core::raft::Index;
 use mini_raft_course::parts::Parts;
 
 use super::figure::{Figure, Picture, PictureKind, rows_below_middle};
-use super::note::{Report, reports};
-use super::scene::Scene;
 use crate::analysis::data::{Repeat, repeat};
 use crate::cluster_view::log::LogRow;
 use crate::graphics::entry::EntryView;
@@ -15,7 +13,7 @@ use crate::graphics::text_width::{fitted, text_width, wrapped};
 use crate::panels::logs::role::{role_word, without_vote};
 use crate::panels::logs::side_column::SideColumn;
 use crate::panels::logs::view::{LogView, log_view, logs_of};
-use crate::session::{Narration, PageSession};
+use crate::session::PageSession;
 use crate::stage_layout::geometry::TEXT_SIZE;
 use crate::t;
 use crate::text::server::short_term;
@@ -23,22 +21,23 @@ use crate::text::short_index;
 
 /// Of longer logs, only the end is shown.
 const COLUMNS_MAX: u64 = 12;
-/// With more columns than this, entries show only their terms.
-const LABELLED_MAX: u64 = 6;
+/// The width of a saved picture in CSS pixels: that of a usual column of text.
+pub const PICTURE_WIDTH: f64 = 680.0;
 const NAME_WIDTH: f64 = 90.0;
-const WIDTH_MIN: f64 = 270.0;
-const WIDTH_WITH_REPORTS_MIN: f64 = 420.0;
-/// The height of a row, and the least width of a column.
-const CELL: f64 = 46.0;
+const WIDTH_MIN: f64 = 360.0;
+/// The height of a row.
+const CELL: f64 = 50.0;
 /// The middle of the columns' headings.
 const HEADING_Y: f64 = 0.7 * CELL;
 /// The middle of the first log, in rows from the top.
 const FIRST_ROW_MIDDLE: f64 = 1.5;
-/// The height of a line of the legend or of a report.
+/// The height of a line of the legend.
 const LINE_HEIGHT: f64 = 18.0;
 
 const FONT: f64 = 16.0;
 const SMALL_FONT: f64 = 14.0;
+const CAPTION_FONT: f64 = 20.0;
+const CAPTION_LINE_HEIGHT: f64 = 26.0;
 const SKIPPED_FONT: f64 = 11.0;
 /// How far the baseline of words lies below their middle.
 const BASELINE: f64 = 0.35 * FONT;
@@ -49,8 +48,10 @@ const SKIPPED_BASELINE: f64 = 8.5;
 
 /// Maximum width of an entry's label, in multiples of the font's size.
 const LABEL_WIDTH_MAX: f64 = 13.0;
+/// How much wider than the estimate a label is in a wide font.
+const WIDE_FONT_FACTOR: f64 = 1.1;
 /// How much wider a column is than its widest label.
-const COLUMN_PADDING: f64 = 42.0;
+const COLUMN_PADDING: f64 = 13.0;
 /// The same for a column beside the logs, in multiples of the font's size.
 const SIDE_PADDING: f64 = 1.0;
 const COLUMN_GAP: f64 = 5.0;
@@ -58,44 +59,73 @@ const ROW_GAP: f64 = 10.0;
 const ENTRY_RADIUS: f64 = 6.0;
 const SAFE_BAR_HEIGHT: f64 = 5.0;
 const SAFE_BAR_RADIUS: f64 = 1.0;
-/// Where the term stands, from the top left corner of its entry.
-const TERM_OFFSET: Point = Point { x: 12.0, y: 14.0 };
+/// How far the middles of an entry's two lines, its term and its content, lie from its own.
+const LINE_OFFSET: f64 = 8.5;
 /// The crown in a new leader's first entry, and where its path begins, from the entry's centre.
 const CROWN: &str = "l-2 -10 6 4 4 -6 4 6 6 -4 -2 10z";
-const CROWN_OFFSET: Point = Point { x: -1.0, y: 6.0 };
+const CROWN_OFFSET: Point = Point { x: -6.0, y: 14.0 };
 
+/// The logs or the caption, as a drawing of its own.
 #[derive(Clone, Debug, PartialEq)]
-pub struct SlideLogs {
+pub struct SlidePart {
     /// Its width and its height.
     pub size: (f64, f64),
-    /// Its entries, and the words around them.
     pub pictures: Vec<Picture>,
 }
 
-/// Draws the logs and the votes, and below them a legend and all reports of the scene. `safe` has the last safe index
-/// of each log, if *What if* asks for that.
-pub fn slide_logs(session: &PageSession, scene: &Scene, safe: &[u64]) -> SlideLogs {
+/// Draws the logs and the votes, and below them a legend. The latest entries show their content, as far as `width` has
+/// room for that. `safe` has the last safe index of each log, if *What if* asks for that.
+pub fn slide_logs(session: &PageSession, width: f64, safe: &[u64]) -> SlidePart {
     let LogView { rows: logs, built: (first, last), .. } =
         logs_of(session, COLUMNS_MAX, session.names().entry_words());
+    let beside = log_view(session, COLUMNS_MAX).beside;
     let mut table = Table {
         session,
         logs: &logs,
         safe,
         first_index: first,
-        shows_labels: last <= LABELLED_MAX,
+        first_labelled: first,
         width: 0.0,
         words: Vec::new(),
         entries: Vec::new(),
     };
+    let room = width - FONT - NAME_WIDTH - beside.iter().map(side_width).sum::<f64>();
+    while table.first_labelled <= last
+        && (first..=last).map(|index| table.width_at(index)).sum::<f64>() > room
+    {
+        table.first_labelled += 1;
+    }
     table.add_names();
     for index in first..=last {
         table.add_entries(index);
     }
-    for column in log_view(session, COLUMNS_MAX).beside {
-        table.add_side_column(&column);
+    for column in &beside {
+        table.add_side_column(column);
     }
-    // A saved picture has no card beside it.
-    table.finish(&reports(&Scene { narration: Narration::Notes, ..scene.clone() }))
+    table.finish()
+}
+
+/// Draws the caption of a saved picture.
+pub fn slide_caption(words: &str) -> SlidePart {
+    let lines = lines_of(words, PICTURE_WIDTH / CAPTION_FONT - 1.0);
+    let mut at = Point { x: PICTURE_WIDTH / 2.0, y: 0.0 };
+    let mut figures = Vec::new();
+    for line in lines.iter().filter(|line| !line.is_empty()) {
+        at.y += CAPTION_LINE_HEIGHT;
+        figures.push(Figure::text("slide-caption", line, at, CAPTION_FONT));
+    }
+    SlidePart {
+        size: (PICTURE_WIDTH, at.y + CAPTION_FONT / 2.0),
+        pictures: vec![Picture { figures, ..Picture::empty(PictureKind::Logs) }],
+    }
+}
+
+/// Halves words until each line has at most this width. A word that is wider by itself is shortened.
+fn lines_of(words: &str, width_em: f64) -> Vec<String> {
+    match wrapped(words, width_em)[..] {
+        [upper, lower] => [lines_of(upper, width_em), lines_of(lower, width_em)].concat(),
+        _ => vec![fitted(words, width_em)],
+    }
 }
 
 /// A table with a row for each log, which is drawn column by column from the left.
@@ -104,8 +134,8 @@ struct Table<'a> {
     logs: &'a [LogRow],
     safe: &'a [u64],
     first_index: u64,
-    /// Whether entries show their content, and not only their terms.
-    shows_labels: bool,
+    /// The first index at which entries show their content, and not only their terms.
+    first_labelled: u64,
     /// The width of the columns so far.
     width: f64,
     /// All words outside the entries.
@@ -135,15 +165,21 @@ impl Table<'_> {
         }
     }
 
+    /// Returns the width of the column of this index.
+    fn width_at(&self, index: u64) -> f64 {
+        let mut width = column_width(&short_index(index));
+        for entry in self.logs.iter().filter_map(|log| log.picture_at(index)) {
+            width =
+                width.max(column_width(&term_words(&entry))).max(column_width(&self.label(&entry, index)));
+        }
+        width
+    }
+
     /// Adds the column with the entry that each log has at this index.
     fn add_entries(&mut self, index: u64) {
-        let heading = short_index(index);
-        let mut width = column_width(&heading);
-        for entry in self.logs.iter().filter_map(|log| log.picture_at(index)) {
-            width = width.max(column_width(&self.label(&entry)));
-        }
+        let width = self.width_at(index);
         let x = self.add_column(width);
-        self.words.push(centred_text("aside", &heading, x, HEADING_Y));
+        self.words.push(centred_text("aside", &short_index(index), x, HEADING_Y));
 
         for (row, log) in self.logs.iter().enumerate() {
             let y = row_middle(row);
@@ -158,7 +194,7 @@ impl Table<'_> {
             let area =
                 Rectangle { centre: Point { x, y }, width: width - COLUMN_GAP, height: CELL - ROW_GAP };
             let is_safe = self.safe.get(row).map(|last_safe| index <= *last_safe);
-            self.entries.push(self.entry_picture(&entry, area, is_safe));
+            self.entries.push(self.entry_picture(&entry, index, area, is_safe));
             if let Some(machine) = self.session.world().machines().get(row)
                 && repeat(machine, Index(index)) == Some(Repeat::Skipped)
             {
@@ -169,7 +205,13 @@ impl Table<'_> {
     }
 
     /// Draws an entry. `is_safe` is `None` unless *What if* asks which entries could be lost.
-    fn entry_picture(&self, entry: &EntryView, area: Rectangle, is_safe: Option<bool>) -> Picture {
+    fn entry_picture(
+        &self,
+        entry: &EntryView,
+        index: u64,
+        area: Rectangle,
+        is_safe: Option<bool>,
+    ) -> Picture {
         let Point { x, y } = area.centre;
         let class = if entry.is_unsynced { "slide-entry slide-unsynced" } else { "slide-entry" };
         let mut figures = vec![Figure::rounded(class, area, ENTRY_RADIUS)];
@@ -183,33 +225,31 @@ impl Table<'_> {
             None => {}
         }
 
-        let label = self.label(entry);
+        let label = self.label(entry, index);
         let term = term_words(entry);
-        let corner = Point { x: area.left() + TERM_OFFSET.x, y: area.top() + TERM_OFFSET.y };
-        let has_crown = entry.is_noop && self.shows_labels;
+        let has_crown = entry.is_noop && index >= self.first_labelled;
         if has_crown {
             let start = Point { x: x + CROWN_OFFSET.x, y: y + CROWN_OFFSET.y };
             figures.push(Figure::Path("slide-label", format!("M{start}{CROWN}")));
-        } else {
-            figures.push(centred_text("slide-label", &label, x, y));
+        } else if !label.is_empty() {
+            figures.push(centred_text("slide-label", &label, x, y + LINE_OFFSET));
         }
-        if has_crown || label != term {
-            figures.push(Figure::text("slide-label", &term, corner, SMALL_FONT));
-        }
+        let term_y = if has_crown || !label.is_empty() { y - LINE_OFFSET } else { y };
+        figures.push(centred_text("slide-label", &term, x, term_y));
         Picture { hue: hue(entry.term), figures, ..Picture::empty(PictureKind::Entry(entry.mark)) }
     }
 
-    /// Returns the words in the middle of an entry: its content, or else its term.
-    fn label(&self, entry: &EntryView) -> String {
-        if self.shows_labels && !entry.label.is_empty() {
+    /// Returns the words below the term of an entry. They may be empty.
+    fn label(&self, entry: &EntryView, index: u64) -> String {
+        if index >= self.first_labelled && !entry.is_noop {
             fitted(&entry.label, LABEL_WIDTH_MAX)
         } else {
-            term_words(entry)
+            String::new()
         }
     }
 
     fn add_side_column(&mut self, column: &SideColumn) {
-        let width = FONT * (column.width_em() + SIDE_PADDING);
+        let width = side_width(column);
         let x = self.add_column(width);
         self.words.push(centred_text("aside", &column.title, x, HEADING_Y));
         for (row, cell) in column.cells.iter().enumerate() {
@@ -222,10 +262,9 @@ impl Table<'_> {
         }
     }
 
-    /// Writes the legend and the reports below the table, and returns the whole.
-    fn finish(mut self, reports: &[Report]) -> SlideLogs {
-        let width_min = if reports.is_empty() { WIDTH_MIN } else { WIDTH_WITH_REPORTS_MIN };
-        let width = self.width.max(width_min) + FONT;
+    /// Writes the legend below the table, and returns the whole.
+    fn finish(mut self) -> SlidePart {
+        let width = self.width.max(WIDTH_MIN) + FONT;
         let mut legend =
             wrapped(t!("t2: term 2 · crown: new leader · filled: known as committed"), width / TEXT_SIZE);
         if !self.safe.is_empty() {
@@ -237,17 +276,10 @@ impl Table<'_> {
             at.y += LINE_HEIGHT;
             self.words.push(Figure::line("aside", line.trim_matches([' ', '·']), at, width));
         }
-        let names = self.session.names();
-        for sentence in reports.iter().flat_map(|report| &report.sentences) {
-            for line in wrapped(&names.in_text(sentence), width / TEXT_SIZE) {
-                at.y += LINE_HEIGHT;
-                self.words.push(Figure::line("subject", line, at, width));
-            }
-        }
 
         let mut pictures = self.entries;
         pictures.push(Picture { figures: self.words, ..Picture::empty(PictureKind::Logs) });
-        SlideLogs { size: (width.ceil(), at.y + CELL / 2.0), pictures }
+        SlidePart { size: (width.ceil(), at.y + CELL / 2.0), pictures }
     }
 }
 
@@ -256,7 +288,11 @@ fn term_words(entry: &EntryView) -> String {
 }
 
 fn column_width(label: &str) -> f64 {
-    CELL.max(FONT * text_width(label) + COLUMN_PADDING)
+    WIDE_FONT_FACTOR * FONT * text_width(label) + COLUMN_PADDING
+}
+
+fn side_width(column: &SideColumn) -> f64 {
+    FONT * (column.width_em() + SIDE_PADDING)
 }
 
 fn row_middle(row: usize) -> f64 {

@@ -13,7 +13,7 @@ use super::drawing::drawing;
 use super::note::{Rank, note, reports};
 use super::scene::{Scene, hides_data, scene};
 use super::servers::Face;
-use super::slide::slide_logs;
+use super::slide::{PICTURE_WIDTH, slide_logs};
 use crate::analysis::tally::Answer;
 use crate::graphics::plane::LineSegment;
 use crate::graphics::text_width::{fitted, text_width};
@@ -459,14 +459,10 @@ fn a_saved_picture_has_every_entry_and_hatches_those_that_could_be_lost() {
     let cut = r#"{"at_ms": 301, "do": "partition", "groups": [["node-0"], ["node-1", "node-2"]]}"#;
     let mut session = playing(&story("", cut), 1.0);
     run_to(&mut session, 350);
-    let logs = slide_logs(
-        &session,
-        &scene(&session),
-        &what_if_view(session.world(), Overlays::of_letters("F")).safe,
-    );
+    let logs =
+        slide_logs(&session, PICTURE_WIDTH, &what_if_view(session.world(), Overlays::of_letters("F")).safe);
     let marks =
         logs.pictures.iter().map(|it| (it.kind.name(), format!("{:?}", it.figures).contains("slide-unsafe")));
-    assert!(format!("{logs:?}").contains("It has counted only itself."));
     let committed = ("committed", false);
     assert_eq!(Vec::from_iter(marks), [committed, committed, committed, ("open", true), ("logs", false)]);
 }
