@@ -262,6 +262,13 @@ pageTest("The saved stage has the logs and the marks of What if", { fragment: "#
 
 const IN_PLAY = { fragment: "#s=initial_election&t=600000&view=play" };
 
+pageTest("The saved stage is a column of 680 px, with the caption", IN_PLAY, async ({ page }) => {
+  const caption = await page.locator(".caption > p").textContent();
+  const svg = (await saved(page, "Stage as SVG")).text.toString();
+  assert.equal([...svg.matchAll(/class="slide-caption"[^>]*>([^<]*)/g)].map(([, line]) => line).join(" "), caption);
+  assert.equal((await saved(page, "Stage as PNG")).text.readUInt32BE(16), 2 * 680);
+});
+
 pageTest("In Play, the diagram is saved too, the stage has what moves on it, and a failure is shown", IN_PLAY, async ({ page }) => {
   assert.match((await saved(page, "Diagram as SVG")).text.toString(), /t1 leader/);
   const pictures = async () => [(await saved(page, "Stage as SVG")).text, (await saved(page, "Stage as PNG")).text];
@@ -299,6 +306,31 @@ pageTest("An embedded page shows only the chosen panels, and plays at once", AFT
   assert.equal(await page.locator(".brand").isVisible(), false);
   const since = await time(page);
   await passes(page, 10, since);
+});
+
+pageTest("An embedded run plays the author's scene, stops, and plays it again", AFTER_COMMIT, async ({ page, newProfile }) => {
+  const { name } = await leader(page);
+  await choose(page, name, "Crash");
+  await goTo(page, 340);
+  const code = await (await openShare(page)).getByRole("textbox", { name: "Embed code" }).inputValue();
+  const { page: reader, openPage } = await newProfile();
+  await openPage(new URL(code.match(/src="([^"]*)"/)[1].replaceAll("&amp;", "&")).hash);
+  assert.equal((await leader(reader)).name, name);
+  const end = reader.locator('[data-clock][data-playing="false"][data-time-us="340000"]');
+  await play(reader);
+  await end.waitFor();
+  await reader.getByRole("button", { name: `Restart ${name}` }).click();
+  await reader.getByRole("button", { name: "Show it again" }).click();
+  await reader.locator(`[data-node="${name}"][data-role="down"]`).waitFor();
+  await end.waitFor();
+});
+
+pageTest("An embedded answer opens at the step at which it was copied, and the tab names it", { fragment: "#faq=split-brain" }, async ({ page, newProfile }) => {
+  assert.equal(await page.title(), `${await page.locator("#faq-question").textContent()} · Mini-Raft`);
+  const code = await (await openShare(page)).getByRole("textbox", { name: "Embed code" }).inputValue();
+  const { page: reader, openPage } = await newProfile();
+  await openPage(new URL(code.match(/src="([^"]*)"/)[1].replaceAll("&amp;", "&")).hash);
+  await reader.locator(".foot").getByText(/^1 of \d/).waitFor();
 });
 
 pageTest("The dialogs fit on a phone", { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true }, async ({ page }) => {

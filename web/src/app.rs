@@ -8,7 +8,7 @@ use mini_raft_presenter::links::fragment;
 use mini_raft_presenter::msg::{Embedding, Msg, PageView, Projector, Regions, Selection};
 use mini_raft_presenter::panels::experiment::view::has_experiments;
 use mini_raft_presenter::panels::lesson::view::{QuestionFigure, figure};
-use mini_raft_presenter::panels::speech::page_title;
+use mini_raft_presenter::panels::speech::{page_subject, page_title};
 use mini_raft_presenter::panels::stage::strip::strip_view;
 use mini_raft_presenter::session::{Feature, Leads, Narration, PageSession};
 
@@ -288,14 +288,13 @@ fn follow_screen() {
     });
 }
 
-/// Gives each view its own title. A saved file keeps its title in the view in which it opens, except that
-/// Learn always names the open lesson.
+/// Names what the page shows in its title. If that has no name, a saved file keeps its title in the view in which it opens.
 fn follow_title(run: RunHandle, first_view: PageView) {
     let first_title = document().title();
     let is_saved = first_title.ends_with(" · Mini-Raft");
     let title = run.view(Refresh::Event, move |session| {
         let view = session.screen().view;
-        if is_saved && view == first_view && view != PageView::Learn {
+        if is_saved && view == first_view && view != PageView::Learn && page_subject(session).is_none() {
             first_title.clone()
         } else {
             page_title(session)

@@ -11,7 +11,10 @@
 //! scenario is Play's, and lacks the first 90 requests of its client, which the page knows.
 //!
 //! Two parts are written only if the run needs them: `done=2` stops after two items of the microsecond `t`, and `sites`
-//! has the packed list of the servers' sites.
+//! has the packed list of the servers' sites. With `until`, the link is a scene: playback stops at that microsecond, and
+//! the page offers to play from `t` again.
+
+use std::ops::Range;
 
 use mini_raft_core::scenario::limits;
 use mini_raft_core::text::steers;
@@ -49,6 +52,8 @@ pub struct Fragment<'f> {
     pub moment: Option<Micros>,
     /// How many items of that microsecond have happened. `None` for all.
     pub items: Option<u64>,
+    /// The moment at which playback stops.
+    pub until: Option<Micros>,
     /// The packed sites of the scenario's servers.
     pub sites: Option<&'f str>,
     /// The visible panels. `None` for all.
@@ -186,11 +191,8 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "logs" => fragment.logs = Some(value),
             "break" => fragment.broken = Some(value),
             "messages" => fragment.messages = Some(value),
-            "t" => {
-                let moment = value.parse().ok().filter(|us| *us <= limits::SPAN.0);
-                let error = || format!("t: expected whole microseconds, at most {}", limits::SPAN.0);
-                fragment.moment = Some(Micros(moment.ok_or_else(error)?));
-            }
+            "t" => fragment.moment = Some(parse_moment(name, value)?),
+            "until" => fragment.until = Some(parse_moment(name, value)?),
             "done" => fragment.items = Some(value.parse().map_err(|_| "done: expected a number, as in 2")?),
             "sites" => fragment.sites = Some(value),
             "lesson" | "questions" => {
@@ -217,7 +219,7 @@ fn parts(text: &str) -> Result<Fragment<'_>, String> {
             "play" => fragment.plays = true,
             "projector" => fragment.projector = true,
             _ => {
-                let known = "s, demo, app, t, done, sites, lesson, questions, practice, decide, faq, own, step, break, logs, messages, view, embed, play, projector and lang";
+                let known = "s, demo, app, t, until, done, sites, lesson, questions, practice, decide, faq, own, step, break, logs, messages, view, embed, play, projector and lang";
                 return Err(format!("it has a part that this page does not know (it knows {known})"));
             }
         }
@@ -234,6 +236,11 @@ fn check_combination(fragment: &Fragment<'_>) -> Result<(), String> {
     if fragment.items.is_some() && fragment.moment.is_none() {
         return Err("done: only together with t".to_owned());
     }
+    if let Some(until) = fragment.until
+        && (fragment.scenario.is_none() || fragment.moment.is_none_or(|start| start >= until))
+    {
+        return Err("until: only together with s and an earlier t".to_owned());
+    }
     if fragment.sites.is_some() && fragment.scenario.is_none() {
         return Err("sites: only together with s".to_owned());
     }
@@ -244,6 +251,11 @@ fn check_combination(fragment: &Fragment<'_>) -> Result<(), String> {
         return Err(format!("{name}: only for an encoded scenario"));
     }
     Ok(())
+}
+
+fn parse_moment(name: &str, value: &str) -> Result<Micros, String> {
+    let moment = value.parse().ok().map(Micros).filter(|moment| *moment <= limits::SPAN);
+    moment.ok_or_else(|| format!("{name}: expected whole microseconds, at most {}", limits::SPAN.0))
 }
 
 /// Reads `3` or `3.2`. Lessons are numbered from 0, and their steps from 1.
@@ -270,6 +282,11 @@ fn position(number: &str) -> Option<usize> {
 /// Returns the link to this moment of an encoded scenario.
 pub fn link(scenario: &str, moment: Micros) -> String {
     format!("#s={scenario}&t={}", moment.0)
+}
+
+/// Returns the link that plays this part of an encoded scenario.
+pub fn scene_link(scenario: &str, scene: Range<Micros>) -> String {
+    format!("{}&until={}", link(scenario, scene.start), scene.end.0)
 }
 
 /// Returns the link to the common question with this id.
@@ -326,6 +343,7 @@ mod tests {
             messages: None,
             moment: Some(Micros(2_500_000)),
             items: None,
+            until: None,
             sites: None,
             panels: Some(vec!["stage", "logs"]),
             plays: true,
@@ -451,6 +469,9 @@ mod tests {
             ("#s=1.a&t=3600000001", "t: expected"),
             ("#s=1.a&t=5&done=x", "done: expected a number"),
             ("#s=1.a&done=2", "done: only together with t"),
+            ("#s=1.a&t=5&until=x", "until: expected whole microseconds"),
+            ("#s=1.a&t=5&until=5", "until: only together with s and an earlier t"),
+            ("#s=1.a&until=5", "until: only together with s and an earlier t"),
             ("#faq=odd&sites=1.a", "sites: only together with s"),
             ("#lesson=3&step=2", "step: only for own"),
             ("#s=1.a&app=x", "app: expected a number"),

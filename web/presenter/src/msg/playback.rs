@@ -30,6 +30,8 @@ pub enum PlaybackMsg {
     /// Jumps to ten seconds after the end of the known part of the run, and pauses there. On a watched cluster, returns
     /// to the present.
     SkipAhead,
+    /// Plays the scene of the run's link again, if it has one.
+    ReplayScene,
     /// Replaces the list of break-points.
     SetBreakpoints(Vec<Breakpoint>),
 }

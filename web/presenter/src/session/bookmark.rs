@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use mini_raft_core::scenario::Scenario;
+use mini_raft_core::time::Micros;
 use mini_raft_course::sites;
 use serde::{Deserialize, Serialize};
 
@@ -43,6 +44,8 @@ pub(super) struct RunBookmark {
     breakpoints: Option<Vec<StoredBreakpoint>>,
     /// The sites of the servers as JSON, if they have any.
     sites: Option<String>,
+    /// The start and the end of the scene of its link, in microseconds.
+    scene: Option<(u64, u64)>,
     pub(super) is_touched: Option<bool>,
     #[serde(default)]
     pub(super) undo_count: usize,
@@ -98,6 +101,7 @@ impl RunBookmark {
             speed: Some(player.playback.speed()),
             breakpoints: Some(player.breakpoints.list.iter().map(StoredBreakpoint::of).collect()),
             sites: (!run.sites.is_empty()).then(|| sites::to_json(&run.sites).to_string()),
+            scene: run.scene.as_ref().map(|scene| (scene.start.0, scene.end.0)),
             is_touched: Some(run.is_touched),
             undo_count: run.undo_count,
             replaced: ReplacedRuns::default(),
@@ -125,6 +129,7 @@ impl RunBookmark {
         run.counterexample = self.counterexample.as_deref().and_then(Case::of_link).map(Rc::new);
         run.is_touched =
             self.is_touched.unwrap_or_else(|| !run.is_original() || run.branches().others().next().is_some());
+        run.scene = self.scene.map(|(start, end)| Micros(start)..Micros(end));
         run.opened_from = self.opened_from;
         run.copy = self.copy;
         run.undo_count = self.undo_count;

@@ -159,6 +159,7 @@ impl PageSession {
         if let Some(packed) = parsed.sites {
             player.set_sites(sites_of_link(packed, player.run.scenario.setup.nodes)?);
         }
+        player.run.scene = parsed.moment.zip(parsed.until).map(|(start, end)| start..end);
         go_to_linked_moment(&parsed, player);
         Ok(())
     }

@@ -16,7 +16,7 @@ use mini_raft_presenter::{phrase, t, text, tr, trn};
 
 use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
-use crate::panels::stage::SlideLogs;
+use crate::panels::stage::BelowSavedStage;
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run, use_shared};
 use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile, Show};
 
@@ -74,7 +74,7 @@ fn Contents() -> impl IntoView {
             {(!is_file_first).then(|| view! { <OneFile is_primary=false/> })}
             <Show when=move || source.get() == RunSource::Simulation>
                 <div>
-                    <Embed share screen/>
+                    <Embed share/>
                     <Files/>
                     <Lesson/>
                 </div>
@@ -190,15 +190,15 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     }
 }
 
-/// The code of an `<iframe>` that shows what is on the screen, with checkboxes for its panels. `screen` is the fragment
-/// of the link.
+/// The code of an `<iframe>` that shows what is on the screen, with checkboxes for its panels.
 #[component]
-fn Embed(#[prop(into)] share: Signal<ShareView>, #[prop(into)] screen: Signal<String>) -> impl IntoView {
+fn Embed(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
+    let screen = use_run().view(Refresh::Event, PageSession::link_to_embed);
     let shows_logs = RwSignal::new(true);
     let shows_side_panel = RwSignal::new(false);
     let shows_top_bar = RwSignal::new(false);
     let shown = [shows_logs, shows_side_panel, shows_top_bar];
-    // The embedded run does not play at first, so that readers see the moment that was shared.
+    // The embedded run does not play at first, so that readers miss nothing.
     let plays = RwSignal::new(false);
     let code = move || {
         // The first panel is the stage, which is always shown.
@@ -303,13 +303,13 @@ struct Picture {
     file: &'static str,
     /// The element that is drawn.
     selector: &'static str,
-    /// An element that is drawn with it.
-    beside: Option<&'static str>,
+    /// The elements that are drawn below it.
+    below: Option<&'static str>,
 }
 
 const STAGE: Picture =
-    Picture { file: "mini-raft-stage", selector: ".stage-svg", beside: Some(".slide-logs") };
-const DIAGRAM: Picture = Picture { file: "mini-raft-diagram", selector: ".diagram-sheet", beside: None };
+    Picture { file: "mini-raft-stage", selector: ".stage-svg", below: Some(".off-screen > .slide-logs") };
+const DIAGRAM: Picture = Picture { file: "mini-raft-diagram", selector: ".diagram-sheet", below: None };
 
 /// The buttons that save the stage or the diagram as a picture. A picture is copied from the page, so the diagram and
 /// the logs are drawn off the screen while one is being saved.
@@ -331,7 +331,7 @@ fn Pictures() -> impl IntoView {
             <p class="files">{buttons.into_iter().collect_view()}</p>
             <p class="error" aria-live="assertive">{error}</p>
             // Only one tab of the laboratory has a diagram on the screen.
-            <Show when=move || under_way.get() != 0><div class="off-screen" inert><Diagram/><SlideLogs/></div></Show>
+            <Show when=move || under_way.get() != 0><div class="off-screen" inert><Diagram/><BelowSavedStage/></div></Show>
         </section>
     }
 }
@@ -344,13 +344,13 @@ fn save_button(
     under_way: RwSignal<usize>,
     error: RwSignal<String>,
 ) -> impl IntoView {
-    let Picture { file, selector, beside } = picture;
+    let Picture { file, selector, below } = picture;
     let click = move |_| {
         error.set(String::new());
         under_way.update(|count| *count += 1);
         spawn_local(async move {
             // The dialog may be closed meanwhile.
-            if browser::save_picture(file, selector, beside, format).await.is_err() {
+            if browser::save_picture(file, selector, below, format).await.is_err() {
                 error.try_set(text::share::NOT_SAVED.to_string());
             }
             under_way.try_update(|count| *count -= 1);

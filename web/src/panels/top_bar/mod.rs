@@ -8,7 +8,7 @@ mod tools;
 
 use leptos::prelude::*;
 use mini_raft_course::parts::Part;
-use mini_raft_presenter::msg::{Embedding, Msg, PageView, Projector};
+use mini_raft_presenter::msg::{Embedding, Msg, PageView, PlaybackMsg, Projector};
 use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::t;
 use web_sys::MouseEvent;
@@ -24,7 +24,7 @@ use super::scenarios::ScenarioMenu;
 use super::source::Source;
 use crate::browser;
 use crate::panels::lesson::SkipToLesson;
-use crate::state::{Dialog, remember_view, use_dialogs, use_dispatcher, use_shared};
+use crate::state::{Dialog, Refresh, remember_view, use_dialogs, use_dispatcher, use_run, use_shared};
 use crate::ui::{Glyph, Icon, Show, TypeLogsButton};
 
 #[component]
@@ -45,6 +45,7 @@ pub fn TopBar() -> impl IntoView {
             </div>
             <Show when=move || shared.has(Feature::LanguageOffer)><LanguageOffer/></Show>
             <div class="top-end">
+                <ReplayScene/>
                 <Show when=move || shared.has(Feature::FullPageLink)><FullPage/></Show>
                 <Show when=move || shared.has(Feature::TeachByHand)><ByHandButton class="by-hand-open"/></Show>
                 <Show when=move || shared.has(Feature::TypeLogs)><TypeLogsButton class="other-logs"/></Show>
@@ -84,12 +85,31 @@ pub fn FrameHeader() -> impl IntoView {
         <header class="frame-header">
             <h1 class="for-screen-readers" translate="no">"Mini-Raft"</h1>
             <Show when=is_in_answer_page>
-                {move || shared.faq_entry.get().map(|entry| view! { <ReplayButton entry class="link faq-again"/> })}
+                {move || shared.faq_entry.get().map(|entry| view! { <ReplayButton entry class="link show-again"/> })}
             </Show>
+            <ReplayScene/>
             <Source/>
             <Show when=move || !shared.has(Feature::Findings)><Checks/></Show>
             <FullPage/>
         </header>
+    }
+}
+
+/// The button that plays the scene of a link again. It appears once the run has left the start of the scene.
+#[component]
+fn ReplayScene() -> impl IntoView {
+    let dispatcher = use_dispatcher();
+    let has_begun = use_run().view(Refresh::Text, |session| {
+        session.run().scene.as_ref().is_some_and(|scene| session.run().now() > scene.start)
+    });
+    let replay = move |_| {
+        dispatcher.send(PlaybackMsg::ReplayScene);
+        browser::focus_without_scrolling(".stage-svg");
+    };
+    view! {
+        <Show when=move || has_begun.get()>
+            <button class="link show-again" type="button" on:click=replay>{t!("Show it again")}</button>
+        </Show>
     }
 }
 

@@ -11,6 +11,7 @@ mod tests;
 use self::cards::Cards;
 use crate::analysis::announcements::Announcement;
 use crate::analysis::news::News;
+use crate::i18n::translate;
 use crate::msg::PageView;
 use crate::session::PageSession;
 use crate::{t, text};
@@ -99,10 +100,21 @@ impl Speaker {
 
 /// Returns the title of the browser's tab. Play is the front page, so it keeps the title that the page loads with.
 pub fn page_title(session: &PageSession) -> String {
-    let view = session.screen().view;
-    match (view, session.course.open()) {
-        (PageView::Play, _) => t!("Mini-Raft: five Raft nodes in your browser").to_owned(),
-        (PageView::Learn, Some(open)) => format!("{} · Mini-Raft", open.title()),
-        _ => format!("{} · Mini-Raft", view.label()),
+    match (page_subject(session), session.screen().view) {
+        (Some(subject), _) => format!("{subject} · Mini-Raft"),
+        (None, PageView::Play) => t!("Mini-Raft: five Raft nodes in your browser").to_owned(),
+        (None, view) => format!("{} · Mini-Raft", view.label()),
     }
+}
+
+/// Returns the name of the lesson, the answer or the scenario on the screen. `None` for the run with which a view opens.
+pub fn page_subject(session: &PageSession) -> Option<String> {
+    if let Some(entry) = session.faq_entry() {
+        return Some(translate(&entry.ask).replace("**", ""));
+    }
+    if session.screen().view == PageView::Learn {
+        return session.course.open().map(|open| open.title().to_owned());
+    }
+    let run = session.run();
+    Some(session.run_name()).filter(|name| !name.is_empty() && !run.is_first_of_view() && !run.is_recording())
 }

@@ -16,11 +16,30 @@ pub(super) struct KeyMoments {
 }
 
 impl Player {
-    /// Returns the next key moment at which playback will pause, or the end of the move in a run by hand.
+    /// Returns the next key moment at which playback will pause, or the end of the scene or of the move by hand.
     pub(in crate::session) fn next_pause(&self) -> Option<Micros> {
         if self.run.is_by_hand() {
             return Some(self.run.end_of_move());
         }
+        let end_of_scene = self.end_of_scene().filter(|end| *end > self.run.now());
+        [self.next_key_moment(), end_of_scene].into_iter().flatten().min()
+    }
+
+    /// A reader who has acted wants to see what follows, so the scene then has no end.
+    fn end_of_scene(&self) -> Option<Micros> {
+        self.run.scene.as_ref().filter(|_| !self.run.is_touched).map(|scene| scene.end)
+    }
+
+    /// Plays the scene of the run's link from its start, without what the reader has done.
+    pub(super) fn replay_scene(&mut self) {
+        let Some(scene) = self.run.scene.clone() else { return };
+        self.restart(self.run.scenario.clone(), self.run.seed);
+        self.simulate_to(scene.start);
+        self.run.scene = Some(scene);
+        self.set_playing(true);
+    }
+
+    fn next_key_moment(&self) -> Option<Micros> {
         // A lecture that was let run pauses where its moves begin again.
         if let Some(resumed) = self.run.moves().get(self.run.moves_begun()) {
             return Some(resumed[0].0);
@@ -33,13 +52,19 @@ impl Player {
         self.run.is_original_until(next).then_some(next)
     }
 
-    /// If there is a key moment now, pauses and shows its title.
+    /// If there is a key moment now, pauses and shows its title. Also pauses at the end of the scene.
     pub(in crate::session) fn pause_at_key_moment(&mut self) {
         if self.run.is_by_hand() {
             // Its caption has the title.
             self.revision += 1;
             self.set_playing(false);
             return;
+        }
+        if self.end_of_scene() == Some(self.run.now()) {
+            self.revision += 1;
+            self.set_playing(false);
+            // A shared run ends here too, which is not news to its reader.
+            self.notices.dismiss();
         }
         let Some((title, english)) = present_title(&self.run) else { return };
         let now = self.run.now();

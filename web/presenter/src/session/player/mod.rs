@@ -139,6 +139,7 @@ impl Player {
             PlaybackMsg::RunTo { at_us } => self.run_to(Micros(at_us)),
             PlaybackMsg::StepKeyMoment(direction) => self.step_key_moment(direction),
             PlaybackMsg::SkipAhead => self.skip_ahead(),
+            PlaybackMsg::ReplayScene => self.replay_scene(),
             PlaybackMsg::SetBreakpoints(list) => self.breakpoints.list = list,
         }
     }

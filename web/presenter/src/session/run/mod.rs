@@ -63,6 +63,8 @@ pub struct ActiveRun {
     pub(super) teaches_voting_rule: bool,
     /// Where its servers stand, if a lesson, a common question or a link says so.
     pub(super) sites: Vec<Site>,
+    /// The part of the run that its link is about. Playback stops at its end.
+    pub scene: Option<Range<Micros>>,
     /// The common question that the scenario answers.
     pub(super) faq_entry: Option<&'static Entry>,
     /// Where it is kept. The player sets it.
@@ -104,6 +106,7 @@ impl ActiveRun {
             has_request_numbers: false,
             teaches_voting_rule: false,
             sites: Vec::new(),
+            scene: None,
             faq_entry: None,
             place: Place::Unnamed,
             is_touched: false,
@@ -206,6 +209,11 @@ impl ActiveRun {
     /// Whether this is free play: the first scenario of the library, which has no end and no speed of its own.
     pub fn is_free_play(&self) -> bool {
         self.library_index == Some(0)
+    }
+
+    /// Whether this is the run with which Play or the laboratory opens.
+    pub(crate) fn is_first_of_view(&self) -> bool {
+        self.is_free_play() || super::play_scenario::is_first_example(&self.scenario)
     }
 
     /// Whether these are events of a real cluster, recorded or live, instead of a simulation.

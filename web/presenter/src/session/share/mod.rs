@@ -26,6 +26,8 @@ const EXPORT_EVENTS_MAX: u64 = 500_000;
 pub struct ShareView {
     /// The URL fragment of the link, `#s=1.…`. It is empty if the run is too long for a link.
     pub fragment: String,
+    /// The fragment that plays from just before the first action by hand to this moment. Empty if nobody has acted.
+    pub scene_fragment: String,
     /// Why there is no link, or why a file cannot be saved. Otherwise empty.
     pub error: String,
     /// The English sentence that follows the error, if there is one.
@@ -87,7 +89,12 @@ impl ShareView {
                 share.error_detail = mistakes.0.first().map(ToString::to_string);
             }
             (_, Err(too_long)) => share.error = text::share::too_long(too_long),
-            (Ok(_), Ok(link)) => share.fragment = fragment::link(&link, moment),
+            (Ok(_), Ok(link)) => {
+                share.fragment = fragment::link(&link, moment);
+                if let Some(scene) = run.own_scene().filter(|scene| scene.start < moment) {
+                    share.scene_fragment = fragment::scene_link(&link, scene.start..moment);
+                }
+            }
         }
         let mut needs_items = run.is_within_moment();
         // The link to an unchanged counterexample opens its explanation, too.

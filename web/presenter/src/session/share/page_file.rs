@@ -43,6 +43,19 @@ impl PageSession {
         }
     }
 
+    /// Like [`PageSession::link_to_screen`], for a reader who has not seen the run: an answer opens at its present step,
+    /// and the author's own actions are still to come.
+    pub fn link_to_embed(&self) -> String {
+        let link = self.link_to_screen();
+        if self.is_faq_untouched() {
+            format!("{link}&t={}", self.run().now().0)
+        } else if self.shows_lesson() || self.share.scene_fragment.is_empty() {
+            link
+        } else {
+            self.share.scene_fragment.clone()
+        }
+    }
+
     /// Returns the file that opens what is on the screen, in its view.
     pub fn page_file(&self) -> PageFile {
         let lesson = self.course.lesson_of(self.run());
@@ -56,7 +69,7 @@ impl PageSession {
         if !link.is_empty() && self.screen().is_on_projector {
             link += "&projector";
         }
-        // The title is translated. The file's name is not, because it keeps only ASCII letters and digits.
+        // The title is translated. The file's name is the same in every language.
         let subject = lesson.map_or(&self.run().scenario.name, |open| &open.attempt.lesson.title);
         let shown = lesson.map_or_else(|| self.run_name(), |open| open.title().to_owned());
         let title = PageFile::new(&shown, link.clone()).title;

@@ -43,6 +43,7 @@ mod readable_captions;
 mod reader;
 mod recordings;
 mod released;
+mod scenes;
 mod selected_message;
 mod show_me;
 mod stage_words;
@@ -55,6 +56,7 @@ mod undo;
 mod untracked_nodes;
 mod view_options;
 mod views;
+mod visible_ends;
 mod visitor;
 
 use mini_raft_core::judge::Standing;

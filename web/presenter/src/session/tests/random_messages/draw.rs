@@ -109,6 +109,7 @@ impl Draw<'_> {
             8 * Play => Play,
             3 * Pause => Pause,
             3 * TogglePlay => TogglePlay,
+            1 * ReplayScene => ReplayScene,
             15 * StepForward => StepForward,
             20 * StepBack => StepBack,
             2 * SetSpeed(_) => SetSpeed(self.pick(&[0.01, 1.0])),
