@@ -1,8 +1,10 @@
 //! The messages and the states of the nodes, in a few bytes each. The space-time diagram is drawn from them.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
-use mini_raft_core::raft::{AppendOutcome, Body, Fact, NodeId};
+use mini_raft_core::raft::{AppendOutcome, Body, Fact, Index, NodeId};
+use mini_raft_core::sim::event::ClientAnswer;
 use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload};
 use mini_raft_core::time::Micros;
 
@@ -13,6 +15,8 @@ use crate::graphics::term_colour::hue_of;
 
 /// Maximum number of messages: ten minutes of the default cluster.
 const MESSAGES_MAX: usize = 100_000;
+/// Maximum number of messages whose content is kept.
+const CONTENTS_MAX: usize = 5_000;
 /// Maximum number of role changes, crashes and similar events.
 const STATE_CHANGES_MAX: usize = 5_000;
 /// Maximum number of marks.
@@ -22,6 +26,9 @@ const MARKS_MAX: usize = 20_000;
 #[derive(Clone, Debug, Default)]
 pub struct DiagramData {
     messages: VecDeque<SentMessage>,
+    /// What the latest messages say, each with the number of the event that sent it. Heartbeats and their answers say
+    /// nothing.
+    contents: VecDeque<(u64, Arc<NetworkPayload>)>,
     state_changes: VecDeque<StateChange>,
     marks: VecDeque<DiagramMark>,
     calls: Calls,
@@ -64,6 +71,8 @@ pub struct SentMessage {
     /// Whether it is a heartbeat, or a reply that reports success. If there are too many messages, these are left out
     /// first.
     pub is_minor: bool,
+    /// Whether it says yes or no. `None` if it is not an answer.
+    pub says_yes: Option<bool>,
 }
 
 /// The state of a node from some moment on.
@@ -135,6 +144,7 @@ impl DiagramData {
     pub fn rewind(&mut self, event: u64) {
         self.calls.rewind(event);
         while self.messages.pop_back_if(|message| message.sent.event >= event).is_some() {}
+        while self.contents.pop_back_if(|(sent, _)| *sent >= event).is_some() {}
         while self.state_changes.pop_back_if(|change| change.since.event >= event).is_some() {}
         while self.marks.pop_back_if(|mark| mark.at.event >= event).is_some() {}
         for message in &mut self.messages {
@@ -153,6 +163,12 @@ impl DiagramData {
         let old = self.messages.range(..late).filter(|message| message.end.is_none());
         let rest = self.messages.range(late..).take_while(move |message| message.sent.at_us <= to_us);
         old.chain(rest.filter(move |message| message.end.is_none_or(|end| end.at_us >= from_us)))
+    }
+
+    /// What a message says, if that is kept.
+    pub fn content(&self, message: &SentMessage) -> Option<&NetworkPayload> {
+        let position = self.contents.binary_search_by_key(&message.sent.event, |(sent, _)| *sent).ok()?;
+        Some(&self.contents[position].1)
     }
 
     /// The states of the nodes that begin before the end of this span, in order.
@@ -181,7 +197,7 @@ impl DiagramData {
         event: &Event,
         id: u64,
         ends: (&Endpoint, &Endpoint),
-        payload: &NetworkPayload,
+        payload: &Arc<NetworkPayload>,
     ) {
         let message = SentMessage {
             id,
@@ -193,11 +209,23 @@ impl DiagramData {
             lost: false,
             hue: hue_of(payload),
             is_minor: is_minor(payload),
+            says_yes: says_yes(payload),
         };
         // Ids increase with time, so that a binary search can find a message.
         if self.messages.back().is_none_or(|last| last.id < id) {
             push_bounded(&mut self.messages, message, MESSAGES_MAX);
+            if !message.is_minor || self.confirms_more(payload) {
+                push_bounded(&mut self.contents, (event.seq, payload.clone()), CONTENTS_MAX);
+            }
         }
+    }
+
+    /// Whether this reply confirms other entries than the last one on its link. If not, it answers a heartbeat.
+    fn confirms_more(&self, payload: &NetworkPayload) -> bool {
+        let Some((link, index)) = confirmation(payload) else { return false };
+        let mut earlier = self.contents.iter().rev().filter_map(|(_, other)| confirmation(other));
+        let last = earlier.find(|(other, _)| *other == link);
+        index != last.map_or(Index::ZERO, |(_, index)| index)
     }
 
     fn end_message(&mut self, event: &Event, id: u64) {
@@ -265,6 +293,29 @@ impl DiagramData {
             Endpoint::Node(id) => Lifeline::Node(id.0),
             Endpoint::Client(id) => Lifeline::Client(self.calls.client(id)),
         }
+    }
+}
+
+/// Returns the sender and the receiver of a successful reply to AppendEntries, and the last index that it confirms.
+fn confirmation(payload: &NetworkPayload) -> Option<((NodeId, NodeId), Index)> {
+    let NetworkPayload::Peer(message) = payload else { return None };
+    let Body::AppendEntriesReply(reply) = &message.body else { return None };
+    let AppendOutcome::Success { match_index } = reply.outcome else { return None };
+    Some(((message.from, message.to), match_index))
+}
+
+fn says_yes(payload: &NetworkPayload) -> Option<bool> {
+    let message = match payload {
+        NetworkPayload::Peer(message) => message,
+        NetworkPayload::Request { .. } => return None,
+        NetworkPayload::Reply { answer, .. } => return Some(matches!(answer, ClientAnswer::Done { .. })),
+    };
+    match &message.body {
+        Body::RequestVoteReply(reply) | Body::PreVoteReply(reply) => Some(reply.vote_granted),
+        Body::AppendEntriesReply(reply) => Some(matches!(reply.outcome, AppendOutcome::Success { .. })),
+        Body::InstallSnapshotReply(reply) => Some(reply.match_index > Index::ZERO || reply.next_offset > 0),
+        Body::ReadIndexReply(reply) => Some(reply.read_index.is_some()),
+        _ => None,
     }
 }
 

@@ -100,6 +100,8 @@ impl MessageLog {
             lost: route.end.is_some() && route.deliveries == 0,
             hue: term.and_then(|term| hue(u64::try_from(term).ok()?)),
             is_minor: false,
+            // The arrow has the number of its step instead, and the finding says what it carries.
+            says_yes: None,
         }
     }
 

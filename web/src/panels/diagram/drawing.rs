@@ -8,24 +8,18 @@ use mini_raft_presenter::graphics::term_colour::hue;
 use mini_raft_presenter::history::diagram_data::Lifeline;
 use mini_raft_presenter::panels::diagram::bars::{bars, labels};
 use mini_raft_presenter::panels::diagram::hit_test::{Hit, selected};
-use mini_raft_presenter::panels::diagram::layout::DiagramLayout;
+use mini_raft_presenter::panels::diagram::layout::{BAND_PX, DiagramLayout};
 use mini_raft_presenter::panels::diagram::paths::{paths, stretches, symbols};
 use mini_raft_presenter::panels::diagram::proof::numbers;
 use mini_raft_presenter::panels::diagram::strings;
 use mini_raft_presenter::panels::diagram::view::{Band, DiagramView};
+use mini_raft_presenter::panels::diagram::words::{Label, arrow_labels, band_labels};
 use mini_raft_presenter::shared::Micros;
 use mini_raft_presenter::text::moment;
 
 use super::DiagramState;
 use crate::ui::{For, Paths, watch_size};
 
-/// Half the width of a band.
-const BAND_PX: f64 = 6.0;
-/// Minimum height of a band with a label.
-const WORDS_PX: f64 = 15.0;
-/// The gap between a band and its label, and the distance from the band's top to the label's baseline.
-const WORDS_GAP_PX: f64 = 3.0;
-const WORDS_BASELINE_PX: f64 = 11.0;
 /// The height of the digits of a time.
 const DIGITS_PX: f64 = 7.0;
 
@@ -46,6 +40,11 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
         line_across(&layout, layout.y(now_us))
     };
     let selected_line = move || selected(&view.read(), &layout.read()).and_then(line_of);
+    let states = move || placed(band_labels(&view.read(), &layout.read()), Label::start);
+    let said = move || placed(arrow_labels(&view.read(), &layout.read()), Label::middle);
+    let words = |(hue, transform, text): (Option<u8>, String, String)| {
+        view! { <text transform=transform dy="3.5" data-hue=hue>{text}</text> }
+    };
     view! {
         <svg
             class="diagram-sheet"
@@ -89,9 +88,10 @@ pub(super) fn Drawing(state: DiagramState) -> impl IntoView {
             </g>
             <Layer class="diagram-arrows" view layout of=paths/>
             <g class="diagram-words">
-                <For each=move || band_words(&view.read(), &layout.read()) key=Clone::clone let((hue, x, y, text))>
-                    <text x=x y=y data-hue=hue>{text}</text>
-                </For>
+                <For each=states key=Clone::clone children=words/>
+            </g>
+            <g translate="no" class="diagram-words diagram-said">
+                <For each=said key=Clone::clone children=words/>
             </g>
             <Layer class="diagram-calls" view layout of=bars/>
             <g translate="no" class="diagram-asked">
@@ -196,19 +196,7 @@ fn band_rectangle(band: &Band, layout: &DiagramLayout) -> [String; 4] {
     [x, top, 2.0 * BAND_PX, (bottom - top).max(0.0)].map(|number| format!("{number:.1}"))
 }
 
-/// Returns a label beside the start of each band that is high enough: the hue, the position, and as much text as fits.
-fn band_words(view: &DiagramView, layout: &DiagramLayout) -> Vec<(Option<u8>, String, String, String)> {
-    let mut labels = Vec::new();
-    for band in &view.bands {
-        let line = Lifeline::Node(band.node);
-        let top = layout.y(band.from_us).max(layout.top());
-        if layout.y(band.to_us) - top >= WORDS_PX {
-            let whole = format!("t{} {}", band.term, band.state.name());
-            let text = if layout.has_room(line, &whole) { whole } else { format!("t{}", band.term) };
-            let x = format!("{:.1}", layout.x(line) + BAND_PX + WORDS_GAP_PX);
-            let y = format!("{:.1}", top + WORDS_BASELINE_PX);
-            labels.push((hue(band.term), x, y, text));
-        }
-    }
-    labels
+/// Returns for each label its hue, the `transform` to its `anchor`, and the text.
+fn placed(labels: Vec<Label>, anchor: fn(&Label) -> String) -> Vec<(Option<u8>, String, String)> {
+    labels.into_iter().map(|label| (label.hue, anchor(&label), label.words)).collect()
 }

@@ -76,7 +76,10 @@ pub fn previous(view: &DiagramView) -> Option<EventTime> {
 fn of_arrow(arrow: &Arrow, view: &DiagramView, layout: &DiagramLayout) -> Hit {
     let (from, to) = ends(arrow, layout);
     let message = &arrow.message;
-    let text = strings::message(message, view.name(message.from), view.name(message.to));
+    let mut text = strings::message(message, view.name(message.from), view.name(message.to));
+    if let Some(words) = view.wordings_of(arrow).first() {
+        text += &format!(" It says “{words}”.");
+    }
     Hit { moment: arrow.moment(), text, line: Some((from, to)), at: to }
 }
 

@@ -16,8 +16,10 @@ const TIMES_PX: f64 = 58.0;
 const EDGE_PX: f64 = 10.0;
 /// Width of a line's name.
 const NAME_PX: f64 = 56.0;
-/// The size of the font beside a band.
-const FONT_PX: f64 = 11.5;
+/// Half the width of a band.
+pub const BAND_PX: f64 = 6.0;
+/// The size of the font beside a band, and on an arrow.
+pub(super) const FONT_PX: f64 = 11.5;
 /// Width of a band with the space around it.
 const BAND_ROOM_PX: f64 = 18.0;
 /// Minimum distance between two ticks of the time axis.

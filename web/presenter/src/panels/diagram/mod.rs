@@ -7,3 +7,4 @@ pub mod paths;
 pub mod proof;
 pub mod strings;
 pub mod view;
+pub mod words;

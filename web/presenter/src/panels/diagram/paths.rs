@@ -1,6 +1,6 @@
 //! Draws arrows and marks as SVG paths. All that look alike share one path, so that thousands can be drawn at once.
 
-use super::layout::DiagramLayout;
+use super::layout::{BAND_PX, DiagramLayout};
 use super::view::{Arrow, DiagramView};
 use crate::graphics::path::PathView;
 use crate::graphics::plane::{Point, line};
@@ -48,7 +48,8 @@ pub(super) fn ends(arrow: &Arrow, layout: &DiagramLayout) -> (Point, Point) {
     // The cross of a lost message is between two lines. On a line, it would look as if the message had arrived there.
     let aside = LOST_ASIDE * layout.line_width() * way.signum();
     let x = if !lost {
-        from.x + way * arrow.tip
+        // The head stands before the receiver's band, on which it could not be seen.
+        from.x + (way - BAND_PX * way.signum()) * arrow.tip
     } else if arrow.tip_us == sent.at_us {
         from.x + aside
     } else {
@@ -61,11 +62,13 @@ fn look(arrow: &Arrow) -> &'static str {
     match arrow.message {
         SentMessage { lost: true, .. } => "lost",
         SentMessage { is_minor: true, .. } => "light",
+        SentMessage { says_yes: Some(true), .. } => "yes",
+        SentMessage { says_yes: Some(false), .. } => "no",
         _ => "full",
     }
 }
 
-/// Appends an arrow to the path `d`. A very short one has no head.
+/// Appends an arrow to the path `d`. A yes has a closed head, and a no ends in a bar. A very short one has no head.
 fn draw(arrow: &Arrow, layout: &DiagramLayout, d: &mut String) {
     let (from, to) = ends(arrow, layout);
     *d += &line(from, to);
@@ -80,10 +83,18 @@ fn draw(arrow: &Arrow, layout: &DiagramLayout, d: &mut String) {
     // The two strokes of the head point back along the arrow, turned to either side.
     let x = (to.x - from.x) / length * HEAD_PX;
     let y = (to.y - from.y) / length * HEAD_PX;
+    if arrow.message.says_yes == Some(false) {
+        *d += &format!("m{}l{}", Point { x: -y, y: x }, Point { x: 2.0 * y, y: -2.0 * x });
+        return;
+    }
     let (cos, sin) = HEAD_TURN;
     let left = Point { x: -x * cos + y * sin, y: -x * sin - y * cos };
     let right = Point { x: -x * cos - y * sin, y: x * sin - y * cos };
-    *d += &format!("l{left}M{to}l{right}");
+    if look(arrow) == "yes" {
+        *d += &format!("m0 0l{left}l{}z", right.moved(left, -1.0));
+    } else {
+        *d += &format!("l{left}M{to}l{right}");
+    }
 }
 
 /// Returns the parts of the nodes' lines in which the causes of the selected event happened.

@@ -87,9 +87,9 @@ pub const NAME: &str = "Space-time diagram. Up and down move through time, plus 
 
 /// Explains how to read the diagram, and says how many messages are left out.
 pub fn how_to_read(left_out: usize) -> String {
-    let read = "Time runs downwards. An arrow is a message, a cross is a lost message, a bar is a client's request. \
-                A colour is a term, and a band in full colour is a leader. \
-                Drag or scroll to move. Zoom with Ctrl and the wheel, or with two fingers. Click anything to go there.";
+    let read = "Time runs downwards. An arrow is a message: a full head says yes, a flat one no, a cross is a loss. \
+                A bar is a client's request, a colour a term, a full band a leader. \
+                Drag or scroll to move. Zoom with Ctrl and the wheel, or two fingers. Click anything to go there.";
     if left_out == 0 {
         return read.to_owned();
     }

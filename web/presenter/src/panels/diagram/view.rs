@@ -5,6 +5,7 @@ use mini_raft_core::raft::Fact;
 use mini_raft_core::sim::{EventKind, World};
 
 use super::proof::with_proof;
+use super::words::wordings;
 use crate::graphics::node_state::NodeState;
 use crate::history::causes::{CausesView, chain};
 use crate::history::client_calls::Call;
@@ -44,6 +45,8 @@ pub struct DiagramView {
     /// The states of each node over time.
     pub bands: Vec<Band>,
     pub arrows: Vec<Arrow>,
+    /// What the arrows say, by the ids of their messages, the longest wording first. Empty if too many have words.
+    pub(super) wordings: Vec<(u64, Vec<String>)>,
     /// The marks on the nodes' lines, such as crashes and commits.
     pub marks: Vec<DiagramMark>,
     /// The operations of clients.
@@ -90,6 +93,12 @@ impl Arrow {
 impl DiagramView {
     pub fn name(&self, line: Lifeline) -> &str {
         self.lines.iter().chain(&self.sharing).find(|(other, _)| *other == line).map_or("", |(_, name)| name)
+    }
+
+    /// Returns what an arrow says, the longest wording first.
+    pub(super) fn wordings_of(&self, arrow: &Arrow) -> &[String] {
+        let found = self.wordings.iter().find(|(id, _)| *id == arrow.message.id);
+        found.map_or(&[], |(_, wordings)| wordings)
     }
 
     /// Returns whether causes of the selected event are in view. These then stand out, and the rest fades.
@@ -161,6 +170,7 @@ fn labelled_diagram(session: &PageSession, window: DiagramWindow) -> DiagramView
             *name = names.node(*node);
         }
     }
+    view.wordings = wordings(&view.arrows, session);
     for call in &mut view.calls {
         call.add_expected(session.run().present().checks());
     }
@@ -185,6 +195,7 @@ pub(super) fn diagram_of(world: &World, past: Past, window: DiagramWindow) -> Di
         follows: window.end_us.is_none(),
         bands: bands(world, diagram_data, from_us, to_us.min(now_us)),
         arrows,
+        wordings: Vec::new(),
         marks: diagram_data.marks(from_us, to_us).copied().collect(),
         by_lease: calls.iter().filter(|call| is_by_lease(past, call)).map(Call::moment).collect(),
         calls,
