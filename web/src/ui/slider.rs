@@ -1,8 +1,9 @@
 //! A slider with its name and its value.
 
+use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 use mini_raft_presenter::text::percent;
-use web_sys::Event;
+use web_sys::{Event, KeyboardEvent};
 
 use super::explained;
 
@@ -17,6 +18,8 @@ pub enum SliderScale {
 
 const POSITIONS: u32 = 100;
 const LATENCY_MS_MAX: f64 = 500.0;
+/// How long after the last arrow key its change takes effect, in milliseconds.
+const KEY_PAUSE_MS: u32 = 800;
 
 impl SliderScale {
     /// Returns the value at a position of the slider. A latency grows with the square of the position: 50 is 125 ms.
@@ -67,11 +70,35 @@ pub fn Slider(
     let value_of = move |event: Event| {
         event_target_value(&event).parse::<u32>().ok().map(|position| scale.value_at(position.into()))
     };
-    let change = move |event| {
-        dragged.set(None);
-        if let Some(value) = value_of(event) {
-            on_change(value);
+    let on_change = StoredValue::new_local(on_change);
+    // Keys have no release that ends the movement, so a row of them counts as one change once it pauses.
+    let is_moved_by_key = StoredValue::new(false);
+    let pause = StoredValue::new_local(None::<Timeout>);
+    let finish = move || {
+        if let Some(value) = dragged.try_update(Option::take).flatten() {
+            on_change.with_value(|on_change| on_change(value));
         }
+    };
+    let change = move |event| {
+        dragged.set(value_of(event));
+        if is_moved_by_key.get_value() {
+            is_moved_by_key.set_value(false);
+            pause.set_value(Some(Timeout::new(KEY_PAUSE_MS, finish)));
+        } else {
+            finish();
+        }
+    };
+    let press_key = move |event: KeyboardEvent| {
+        let key = event.key();
+        let is_step = key.starts_with("Arrow") || key.starts_with("Page");
+        is_moved_by_key.set_value(is_step);
+        if !is_step {
+            finish();
+        }
+    };
+    let press_pointer = move |_| {
+        is_moved_by_key.set_value(false);
+        finish();
     };
     view! {
         <label class="slider">
@@ -85,6 +112,9 @@ pub fn Slider(
                 prop:value=move || position.get().to_string()
                 on:input=move |event| dragged.set(value_of(event))
                 on:change=change
+                on:keydown=press_key
+                on:pointerdown=press_pointer
+                on:blur=move |_| finish()
                 // A drag that ends where it began is not a change.
                 on:pointerup=move |_| dragged.set(None)
             />

@@ -7,4 +7,6 @@ pub struct TypedSettings {
     pub values: Vec<String>,
     /// The names of the rules that are left out.
     pub without: Vec<String>,
+    /// Whether the new run goes without the scenario's steps and given logs.
+    pub drops_script: bool,
 }

@@ -1,7 +1,7 @@
 //! The form with the settings of a run, and the scenario that it produces.
 
-use mini_raft_core::scenario::{Mistakes, Scenario, Step, limits};
-use mini_raft_core::sim::{Command, Target};
+use mini_raft_core::scenario::{Mistake, Mistakes, Scenario, Step, limits};
+use mini_raft_core::sim::{Command, Initial, Target};
 use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::Action;
 use mini_raft_course::moves::by_hand;
@@ -23,6 +23,8 @@ pub struct SettingsView {
     pub field_errors: Vec<String>,
     /// The error message that belongs to no setting of the form, or an empty text.
     pub error: String,
+    /// Whether the settings would work without the scenario's steps and given logs.
+    pub works_without_script: bool,
 }
 
 impl SettingsView {
@@ -58,10 +60,14 @@ impl SettingsView {
         scenario.setup.seed = player.run.seed;
         // These steps may name a server that the new settings lack. `keep_network` puts the others back.
         scenario.steps.retain(|step| !sets_up_network(step));
-        let mut scenario = match with_settings(&scenario, typed) {
+        if typed.drops_script {
+            scenario = without_script(&scenario);
+        }
+        let mut scenario = match with_settings(&scenario, typed.clone()) {
             Ok(scenario) => scenario,
             Err(refused) => {
-                *self = refused;
+                let works_without_script = with_settings(&without_script(&scenario), typed).is_ok();
+                *self = SettingsView { works_without_script, ..refused };
                 return;
             }
         };
@@ -102,6 +108,15 @@ impl PageSession {
         self.propagate();
         self.run().id() != old_run
     }
+}
+
+/// Returns a scenario with only the settings and the clients of this one.
+fn without_script(original: &Scenario) -> Scenario {
+    let mut scenario = original.clone();
+    scenario.steps.clear();
+    scenario.setup.initial = Initial::default();
+    mark_as_changed(&mut scenario, original);
+    scenario
 }
 
 fn sets_up_network(step: &Step) -> bool {
@@ -148,23 +163,30 @@ fn mark_as_changed(scenario: &mut Scenario, original: &Scenario) {
 pub(super) fn settings_view(scenario: &Scenario) -> SettingsView {
     let values = scenario.values_at(SETTINGS.iter().map(|setting| setting.path));
     let without = scenario.setup.without.iter().map(|rule| rule.name().to_owned()).collect();
-    let typed = TypedSettings { values, without };
-    SettingsView { typed, field_errors: vec![String::new(); SETTINGS.len()], error: String::new() }
+    form_with(TypedSettings { values, without, drops_script: false })
+}
+
+fn form_with(typed: TypedSettings) -> SettingsView {
+    SettingsView { typed, field_errors: vec![String::new(); SETTINGS.len()], ..SettingsView::default() }
 }
 
 /// Returns the scenario with the typed settings, or the form with an error message for each wrong one.
 pub(super) fn with_settings(scenario: &Scenario, typed: TypedSettings) -> Result<Scenario, SettingsView> {
     let paths = SETTINGS.iter().map(|setting| setting.path);
     let values: Vec<String> = typed.values.iter().map(|value| with_decimal_point(value)).collect();
-    match scenario.with_values(paths.zip(values.iter().map(String::as_str))) {
+    // What the scenario expects holds only with its own settings, so it must not stand in the way of others.
+    let unchecked = Scenario { expect: Vec::new(), ..scenario.clone() };
+    match unchecked.with_values(paths.zip(values.iter().map(String::as_str))) {
         Ok(mut other) => {
             other.setup.without = typed.without.iter().filter_map(|name| name.parse().ok()).collect();
-            if other.setup != scenario.setup {
+            if other.setup == scenario.setup {
+                other.expect.clone_from(&scenario.expect);
+            } else {
                 mark_as_changed(&mut other, scenario);
             }
             Ok(other)
         }
-        Err(mistakes) => Err(form_with_errors(typed, mistakes)),
+        Err(mistakes) => Err(form_with_errors(scenario, typed, mistakes)),
     }
 }
 
@@ -182,9 +204,9 @@ fn with_decimal_point(typed: &str) -> String {
 }
 
 /// Returns the form with each mistake beside its field. The first that belongs to no field becomes the general error.
-fn form_with_errors(typed: TypedSettings, mistakes: Mistakes) -> SettingsView {
-    let mut view =
-        SettingsView { typed, field_errors: vec![String::new(); SETTINGS.len()], error: String::new() };
+fn form_with_errors(scenario: &Scenario, typed: TypedSettings, mistakes: Mistakes) -> SettingsView {
+    let nodes = typed.values.first().and_then(|nodes| nodes.trim().parse().ok()).unwrap_or(u32::MAX);
+    let mut view = form_with(typed);
     for mistake in mistakes.0 {
         // A mistake that concerns both ends of a range is shown at the first one.
         let field = SETTINGS.iter().position(|setting| setting.path.starts_with(&mistake.place));
@@ -193,14 +215,32 @@ fn form_with_errors(typed: TypedSettings, mistakes: Mistakes) -> SettingsView {
         {
             view.field_errors[field] = mistake.problem;
         } else if view.error.is_empty() {
-            view.error = if mistake.place.starts_with("initial") {
-                format!("The scenario's given logs are impossible with these settings: {mistake}")
-            } else {
-                format!("The scenario's steps are impossible with these settings: {mistake}")
-            };
+            view.error = conflict(scenario, &mistake, nodes);
         }
     }
     view
+}
+
+/// Says which part of a scenario does not work with the settings, which have this many nodes.
+fn conflict(scenario: &Scenario, mistake: &Mistake, nodes: u32) -> String {
+    let Mistake { place, problem, .. } = mistake;
+    if place.starts_with("initial") {
+        return "The scenario begins with given logs, which do not fit these settings.".to_owned();
+    }
+    let position =
+        place.strip_prefix("steps[").and_then(|rest| rest.split_once(']')?.0.parse::<usize>().ok());
+    let Some(step) = position.and_then(|position| scenario.steps.get(position)) else {
+        return format!("The scenario does not work with these settings: {problem}.");
+    };
+    let at = text::moment(step.at);
+    let missing = step.command.targets().into_iter().find_map(|target| match target {
+        Target::Node(id) if id.0 >= nodes => Some(id),
+        _ => None,
+    });
+    match missing {
+        Some(id) => format!("The scenario's step at {at} needs {id}, which this smaller cluster lacks."),
+        None => format!("The scenario's step at {at} does not work with these settings: {problem}."),
+    }
 }
 
 #[cfg(test)]
@@ -383,6 +423,34 @@ mod tests {
     #[test]
     fn settings_that_make_a_step_invalid_are_refused() {
         let view = typed("nodes", "3").expect_err("a step crashes the fifth");
-        assert!(view.error.contains("these settings: steps[0].node: "), "{}", view.error);
+        assert_eq!(
+            view.error,
+            "The scenario's step at 0.001 s needs node-4, which this smaller cluster lacks."
+        );
+    }
+
+    #[test]
+    fn every_scenario_begins_with_three_nodes_or_offers_to_go_without_its_steps() {
+        let mut refused = 0;
+        for builtin in mini_raft_core::scenario::library() {
+            let mut session = session();
+            session.update(Msg::OpenLink(format!("#s={}&view=laboratory", builtin.stem)));
+            let mut typed = session.settings.typed.clone();
+            "3".clone_into(&mut typed.values[0]);
+            session.update(Msg::ApplySettings(typed.clone()));
+            let error = &session.settings.error;
+            if !error.is_empty() {
+                refused += 1;
+                assert!(!error.contains('[') && session.settings.works_without_script, "{error}");
+                session.update(Msg::ApplySettings(TypedSettings { drops_script: true, ..typed }));
+            }
+            assert_eq!(
+                (session.world().setup().nodes, &*session.settings.error),
+                (3, ""),
+                "{}",
+                builtin.stem
+            );
+        }
+        assert!(refused > 0);
     }
 }

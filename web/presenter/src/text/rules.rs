@@ -2,6 +2,7 @@
 
 use mini_raft_core::raft::Rule;
 
+use super::settings::{CHECK_QUORUM_POSITION, PRE_VOTE_POSITION};
 use crate::i18n::Phrase;
 use crate::{phrase, t, trn};
 
@@ -16,11 +17,30 @@ pub struct RuleText {
     pub about: &'static str,
     /// Its section in the paper.
     pub section: &'static str,
+    /// The position in [`SETTINGS`](super::settings::SETTINGS) of the switch without which it has no effect.
+    pub needs: Option<usize>,
 }
 
 /// Returns every rule.
 pub fn all() -> impl Iterator<Item = RuleText> {
-    Rule::ALL.iter().map(|rule| RuleText { name: rule.name(), about: rule.about(), section: rule.section() })
+    Rule::ALL.iter().map(|rule| RuleText {
+        name: rule.name(),
+        about: rule.about(),
+        section: rule.section(),
+        needs: needed_switch(*rule),
+    })
+}
+
+fn needed_switch(rule: Rule) -> Option<usize> {
+    match rule {
+        Rule::PreVoteIsNoVote | Rule::StalePreVoteAnswered | Rule::PreVoteSetsNoTimer => {
+            Some(PRE_VOTE_POSITION)
+        }
+        Rule::VotesWithheld | Rule::LeaseWithinDrift | Rule::LeaseEndsWithTransfer => {
+            Some(CHECK_QUORUM_POSITION)
+        }
+        _ => None,
+    }
 }
 
 /// Returns the question that a counterexample of this rule answers. The answer is always no.

@@ -30,6 +30,12 @@ pub const ELECTION_TIMEOUT_MAX_POSITION: usize = 2;
 /// The position in [`SETTINGS`] of the time between heartbeats.
 pub const HEARTBEAT_POSITION: usize = 3;
 
+/// The position in [`SETTINGS`] of PreVote.
+pub(super) const PRE_VOTE_POSITION: usize = 4;
+
+/// The position in [`SETTINGS`] of CheckQuorum.
+pub(super) const CHECK_QUORUM_POSITION: usize = 5;
+
 /// All settings, in the order of the form.
 pub const SETTINGS: [Setting; 11] = [
     setting("nodes", "Nodes", "1 to 9"),

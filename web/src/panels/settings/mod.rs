@@ -107,12 +107,20 @@ fn Form(
         event.prevent_default();
         dispatcher.send(Msg::ApplySettings(typed.get_untracked()));
     };
+    let begin_without_script = move |_| {
+        dispatcher.send(Msg::ApplySettings(TypedSettings { drops_script: true, ..typed.get_untracked() }));
+        // This button disappears.
+        browser::focus(".settings [type=submit]");
+    };
     view! {
         <form class="settings" aria-label=title on:submit=begin>
             <h2>{title}</h2>
             {children()}
             <p class="error" lang="en" role="alert">{move || view.read().error.clone()}</p>
             <button type="submit">{submit}</button>
+            <Show when=move || view.read().works_without_script>
+                <button type="button" lang="en" on:click=begin_without_script>"Start with an empty cluster instead"</button>
+            </Show>
         </form>
     }
 }
@@ -123,6 +131,9 @@ fn Rules(typed: RwSignal<TypedSettings>) -> impl IntoView {
     let left_out_count = Memo::new(move |_| typed.read().without.len());
     let is_open = RwSignal::new(false);
     let summary = move || match left_out_count.get() {
+        0 if rules::all().any(|rule| missing_switch(rule, &typed.read()).is_some()) => {
+            "All rules of Raft that apply are kept".to_owned()
+        }
         0 => "All rules of Raft are kept".to_owned(),
         some => format!("{} of Raft left out", plural(some as u64, "rule", "rules")),
     };
@@ -135,10 +146,18 @@ fn Rules(typed: RwSignal<TypedSettings>) -> impl IntoView {
     }
 }
 
-/// A checkbox that is checked while the rule is kept.
+/// Returns the name of the switch that a rule needs, if that is off.
+fn missing_switch(rule: RuleText, typed: &TypedSettings) -> Option<&'static str> {
+    let position = rule.needs?;
+    (typed.values.get(position)? != "true").then_some(SETTINGS[position].name)
+}
+
+/// A checkbox that is checked while the rule is kept, and has an effect.
 #[component]
 fn RuleCheckbox(rule: RuleText, typed: RwSignal<TypedSettings>) -> impl IntoView {
-    let RuleText { name, about, section } = rule;
+    let RuleText { name, about, section, .. } = rule;
+    let missing = Memo::new(move |_| missing_switch(rule, &typed.read()));
+    let is_off = move || missing.get().is_some();
     let is_kept = move || !typed.read().without.iter().any(|other| other == name);
     let change = move |event| {
         typed.update(|typed| {
@@ -150,8 +169,8 @@ fn RuleCheckbox(rule: RuleText, typed: RwSignal<TypedSettings>) -> impl IntoView
     };
     view! {
         <label title=section>
-            <input type="checkbox" autocomplete="off" prop:checked=is_kept on:change=change/>
-            {about}
+            <input type="checkbox" autocomplete="off" prop:checked=move || is_kept() && !is_off() disabled=is_off on:change=change/>
+            <span>{about} " " <small>{move || missing.get().map(|switch| format!("Off without {switch}."))}</small></span>
         </label>
     }
 }

@@ -34,7 +34,7 @@ async fn what_is_typed_is_sent_and_stays_when_it_is_refused() {
 
     let mut field_errors = vec![String::new(); SETTINGS.len()];
     field_errors[0] = "at most 9".to_owned();
-    view.set(SettingsView { typed, field_errors, error: String::new() });
+    view.set(SettingsView { typed, field_errors, ..SettingsView::default() });
     settled().await;
     assert_eq!(
         (fields[0].value(), attribute(&fields[0], "aria-invalid")),
