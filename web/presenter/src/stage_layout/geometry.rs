@@ -541,6 +541,24 @@ mod tests {
     }
 
     #[test]
+    fn the_messages_of_a_client_pass_through_no_other_client() {
+        for (width, height) in [(360.0, 228.0), (390.0, 239.0), (390.0, 312.0), (820.0, 438.0)] {
+            let mut geometry = Geometry::new(width, height, 5);
+            geometry.corners = Corners::of_first_two();
+            for (client, node) in (0..2).flat_map(|client| (0..5).map(move |node| (client, node))) {
+                let way = geometry.client_way(RouteEnd::Client(client), RouteEnd::Node(node));
+                let other = geometry.client_area(1 - client);
+                let mut points =
+                    way.iter().flat_map(|piece| (0..=20).map(|step| piece.at(f64::from(step) / 20.0)));
+                assert!(
+                    points.all(|point| other.distance(point) > 0.0),
+                    "{client} to {node} on {width}: {way:?}"
+                );
+            }
+        }
+    }
+
+    #[test]
     fn nodes_stand_on_a_circle_in_equal_steps() {
         for nodes in [3, 4, 6, 7, 8, 9] {
             for node in 0..nodes {

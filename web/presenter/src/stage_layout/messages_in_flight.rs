@@ -177,7 +177,7 @@ pub fn place_flights(world: &World, geometry: &Geometry, placed: &mut Vec<Placed
         };
         let motion = if flight.held() { Motion::Held } else { Motion::Flying };
         let (at, cut) = position(world, geometry, flight, ends, &lane);
-        let heading = lane.heading();
+        let heading = geometry.heading_on_lane(ends, &lane, flight.progress(world.now()));
         let payload = Arc::as_ptr(&flight.payload);
         // A duplicate moves aside just enough to keep the gap to the previous copy, by Pythagoras.
         let aside = copies.get(&payload).map_or(0.0, |(other, aside)| {

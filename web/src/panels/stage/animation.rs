@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_presenter::graphics::plane::{Point, Rectangle};
-use mini_raft_presenter::msg::Selection;
+use mini_raft_presenter::msg::{Selection, YOU};
 use mini_raft_presenter::panels::stage::labels::{LABELS_MAX, Labels, crosses_and_crowns};
 use mini_raft_presenter::panels::stage::shapes::{PILL_HEIGHT, pill_width, reach};
 use mini_raft_presenter::panels::stage::timers::timers;
@@ -367,7 +367,8 @@ impl Placer {
                 return None;
             }
             let pill = shown.shape.as_ref()?;
-            let at = self.labels.place(flight, size_of_shape(pill, self.scale), self.is_playing)?;
+            let size = size_of_shape(pill, self.scale);
+            let at = self.labels.place(&self.with_room(flight, style, size), size, self.is_playing)?;
             return Some((pill.clone(), at));
         }
         // Measuring the words of hundreds of messages would slow down every frame.
@@ -377,9 +378,15 @@ impl Placer {
         // The longest wording that fits wins.
         style.pills(self.vocabulary).into_iter().find_map(|pill| {
             let size = size_of_shape(&pill, self.scale);
-            let at = place_label(&mut self.labels, flight, style, size, self.is_playing)?;
+            let flight = self.with_room(flight, style, size);
+            let at = place_label(&mut self.labels, &flight, style, size, self.is_playing)?;
             Some((pill, at))
         })
+    }
+
+    /// The mark of the visitor's request says nothing, so its label may go ahead to where it has room.
+    fn with_room(&self, flight: &PlacedFlight, style: &MessageStyle, size: (f64, f64)) -> PlacedFlight {
+        if style.from.starts_with(YOU) { self.labels.ahead_in_free_room(flight, size) } else { *flight }
     }
 
     /// Returns the message's mark and its position. A moving mark stays on its path: dodging would make it jump.

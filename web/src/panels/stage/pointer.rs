@@ -157,7 +157,11 @@ impl Pointer {
             return;
         }
         let Some(press) = self.press.write_value().take() else { return };
-        if press.is_cancelled {
+        // The second click of a double click would heal the link that the first has cut. A browser's count of taps also
+        // includes those on a neighbouring link.
+        let is_on_link = press.target.as_ref().is_some_and(|target| target.has_attribute("data-link"));
+        let is_repeat = is_on_link && click.detail() > 1 && !press.is_finger && press.message.is_none();
+        if press.is_cancelled || is_repeat {
             click.stop_propagation();
         } else if let Some(id) = press.message {
             click.stop_propagation();

@@ -8,6 +8,7 @@ use mini_raft_presenter::graphics::node_state::NodeState;
 use mini_raft_presenter::msg::ClusterMsg;
 use mini_raft_presenter::stage_layout::geometry::RouteEnd;
 use mini_raft_presenter::tr;
+use web_sys::MouseEvent;
 
 use crate::state::{deduplicated, use_dispatcher, use_shared};
 use crate::ui::{For, node_name};
@@ -55,7 +56,12 @@ fn Power(stage: Signal<StageView>, source: Signal<RunSource>, node: u32) -> impl
         let server = node_name(node)();
         if is_off.get() { tr!("Restart {server}") } else { tr!("Crash {server}") }
     };
-    let press = move |_| dispatcher.send(untrack(msg));
+    let press = move |click: MouseEvent| {
+        // The second click of a double click would take back the first.
+        if click.detail() <= 1 {
+            dispatcher.send(untrack(msg));
+        }
+    };
     view! {
         <button
             class="power"

@@ -105,6 +105,25 @@ impl Labels {
             .any(|label| self.clearance(label) >= NARROW_RADIUS && !overlaps_any(&self.taken, label))
     }
 
+    /// On a narrow stage, moves a message ahead until a label of this size is free, for example out of the gap between two
+    /// nodes. It stays where it is if it would first reach a node.
+    pub fn ahead_in_free_room(&self, flight: &PlacedFlight, (width, height): (f64, f64)) -> PlacedFlight {
+        if !self.is_narrow {
+            return *flight;
+        }
+        for steps in 0..=2 * DETOUR_STEPS_MAX {
+            let at = flight.at.moved(flight.heading, STEP * f64::from(steps));
+            if self.clearance_of(at) < NODE_RADIUS {
+                break;
+            }
+            let label = Rectangle { centre: at, width, height };
+            if self.clearance(&label) >= NODE_RADIUS && !overlaps_any(&self.taken[..self.fixed], &label) {
+                return PlacedFlight { at, ..*flight };
+            }
+        }
+        *flight
+    }
+
     /// Reserves a place for this message's label, and returns its centre. `None` if there is no place.
     ///
     /// Every label keeps clear of nodes and power buttons where it can. One that stands still also avoids all other
@@ -233,6 +252,7 @@ fn overlaps_any(areas: &[Rectangle], label: &Rectangle) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::stage_layout::geometry::Corners;
     use crate::stage_layout::messages_in_flight::Motion;
 
     fn flight(geometry: &Geometry, to: u32, part: f64) -> PlacedFlight {
@@ -331,6 +351,30 @@ mod tests {
             Labels::new(&geometry, vec![area]).place(&flight, (90.0, 22.0), true)
         };
         assert!(place_under(20.0).is_some() && place_under(44.0).is_none());
+    }
+
+    #[test]
+    fn on_a_phone_a_request_to_the_far_side_has_a_label_on_its_whole_way() {
+        let mut geometry = Geometry::new(360.0, 228.0, 5);
+        geometry.corners = Corners::of_first_two();
+        let clients = vec![geometry.client_area(0), geometry.client_area(1)];
+        let ends = (RouteEnd::Client(0), RouteEnd::Node(1));
+        let lane = geometry.lane(ends.0, ends.1);
+        let size = (100.0, 22.0);
+        for (step, moves) in (0..20).flat_map(|step| [(step, true), (step, false)]) {
+            let part = f64::from(step) / 20.0;
+            let at = geometry.on_lane(ends, &lane, part);
+            let request = PlacedFlight {
+                at,
+                heading: geometry.heading_on_lane(ends, &lane, part),
+                ..flight(&geometry, 0, 0.0)
+            };
+            let mut labels = Labels::new(&geometry, clients.clone());
+            let request = labels.ahead_in_free_room(&request, size);
+            assert!(step > 0 || labels.has_room(&request, size));
+            let centre = labels.place(&request, size, moves).expect("it has a place");
+            assert!(!overlaps_any(&clients, &Rectangle { centre, width: size.0, height: size.1 }), "{part}");
+        }
     }
 
     #[test]

@@ -45,13 +45,18 @@ impl Corners {
         self.0.iter().position(|corner| corner.is_some_and(|(holder, _)| holder == position))
     }
 
+    /// Returns the client in the corner that this one does not have.
+    pub(super) fn opposite(self, position: u32) -> Option<u32> {
+        self.0.iter().flatten().map(|(holder, _)| *holder).find(|holder| *holder != position)
+    }
+
     /// Whether this client has a corner, and has made no new request since it got it.
     fn is_seated(self, position: u32, client: &Client) -> bool {
         self.0.contains(&Some(occupant(position, client)))
     }
 
     #[cfg(test)]
-    pub(super) fn of_first_two() -> Corners {
+    pub(crate) fn of_first_two() -> Corners {
         Corners([Some((0, 0)), Some((1, 0))])
     }
 }

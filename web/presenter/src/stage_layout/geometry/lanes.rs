@@ -11,6 +11,9 @@ const COVERED_PART_MAX: f64 = 0.45;
 pub(crate) const ARROW_OFFSET: f64 = 6.0;
 /// How far the way of a client stays from the nodes that it passes.
 const WAY_NODE_GAP: f64 = 2.0;
+/// How far it stays from another client, and at how many of its points that is checked.
+const WAY_CLIENT_GAP: f64 = 8.0;
+const WAY_SAMPLES: u32 = 20;
 
 impl Geometry {
     /// Returns the way of messages from one end to another. Of a way that bends, this is the longest piece.
@@ -42,11 +45,20 @@ impl Geometry {
         }
     }
 
+    /// Returns the direction of a message at this part of its way, which may bend.
+    pub fn heading_on_lane(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment, part: f64) -> Point {
+        let way = self.client_way(ends.0, ends.1);
+        let at = along(&way, part);
+        let piece = way.iter().min_by(|a, b| a.distance(at).total_cmp(&b.distance(at)));
+        piece.unwrap_or(lane).heading()
+    }
+
     /// Returns the way between a client and a node. If another node stands in it, it leads through the ring.
     pub fn client_way(&self, from: RouteEnd, to: RouteEnd) -> Vec<LineSegment> {
         match (from, to) {
             (RouteEnd::Client(position), RouteEnd::Node(node)) => {
-                self.shortest_way(self.client_area(position), self.node(node))
+                let opposite = self.corners.opposite(position).map(|other| self.client_area(other));
+                self.shortest_way(self.client_area(position), opposite, self.node(node))
             }
             (RouteEnd::Node(_), RouteEnd::Client(_)) => {
                 let way_to_node = self.client_way(to, from);
@@ -57,11 +69,11 @@ impl Geometry {
     }
 
     /// Returns a short way from a client to the node on this seat that avoids the other nodes, or else the straight
-    /// one.
+    /// one. If it can, it also avoids the client in the `opposite` corner.
     ///
     /// A detour aims at the gap between two nodes. It may first go sideways until it is in line with the gap, and
     /// may go on through the middle of the stage.
-    fn shortest_way(&self, client: Rectangle, seat: Point) -> Vec<LineSegment> {
+    fn shortest_way(&self, client: Rectangle, opposite: Option<Rectangle>, seat: Point) -> Vec<LineSegment> {
         let straight = self.way_through(client, &[], seat);
         if self.avoids_other_nodes(&straight, seat) {
             return straight;
@@ -77,7 +89,9 @@ impl Geometry {
             ]
         });
         let clear = detours.filter(|way| self.avoids_other_nodes(way, seat));
-        clear.min_by(|a, b| length(a).total_cmp(&length(b))).unwrap_or(straight)
+        let rated = clear.map(|way| (opposite.is_some_and(|area| touches(&way, area)), length(&way), way));
+        let best = rated.min_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
+        best.map_or(straight, |(.., way)| way)
     }
 
     /// Returns the way from the edge of a client, through these bends, to the edge of the node on this seat.
@@ -105,6 +119,12 @@ fn along(way: &[LineSegment], part: f64) -> Point {
         left -= piece.length();
     }
     way.last().map(|piece| piece.to).unwrap_or_default()
+}
+
+/// Whether a message on this way would touch an area.
+fn touches(way: &[LineSegment], area: Rectangle) -> bool {
+    let mut points = (0..=WAY_SAMPLES).map(|step| along(way, f64::from(step) / f64::from(WAY_SAMPLES)));
+    points.any(|point| area.distance(point) < WAY_CLIENT_GAP)
 }
 
 fn length(way: &[LineSegment]) -> f64 {
