@@ -16,7 +16,7 @@ use crate::msg::is_you;
 /// Maximum number of the visitor's writes. The oldest are forgotten.
 const WRITES_MAX: usize = 100;
 /// Maximum number of keys. Later ones are ignored.
-const KEYS_MAX: usize = 4;
+const KEYS_MAX: usize = 60;
 
 /// The writes of a branch, including those after the present moment.
 #[derive(Clone, Debug, Default)]
@@ -94,7 +94,7 @@ impl WriteHistory {
         self.writes.iter().take_while(move |write| write.sent.event < seq)
     }
 
-    /// Returns the first few keys that were written before the event `seq`, each with its entry.
+    /// Returns the keys that were written before the event `seq`, in the order of their first writes, each with its entry.
     pub(crate) fn keys_before(&self, seq: u64) -> impl Iterator<Item = (EntryId, &Arc<str>)> {
         let past = self.first_keys.iter().filter(move |(applied, ..)| applied.event < seq);
         past.map(|(_, entry, key)| (*entry, key))

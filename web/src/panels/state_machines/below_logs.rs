@@ -100,14 +100,11 @@ fn use_columns(room: impl Fn() -> Room + Send + Sync + 'static) -> Columns {
     let open_tab = use_preferences().tab;
     let is_copy = Memo::new(move |_| shared.shows(Part::Laboratory) && *open_tab.read() == tab::STATE);
     let view = use_run().view(Refresh::Text, state_view);
-    let shown_keys = StoredValue::new(Vec::new());
     let table = use_run().view(Refresh::Event, move |session| {
         if !shared.has_data_table.get() {
             return DataTable::default();
         }
-        let table = data_table(session, room(), &shown_keys.read_value());
-        shown_keys.set_value(table.keys.clone());
-        table
+        data_table(session, room())
     });
     let latest_keys = deduplicated(move || table.read().keys.clone());
     let other_keys = deduplicated(move || {

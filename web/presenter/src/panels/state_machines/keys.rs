@@ -23,11 +23,17 @@ pub fn has_table(session: &PageSession) -> bool {
     }
     let world = session.world();
     // The past keeps the table in place when a key is deleted, or all servers are down.
-    let written = session.past().writes.keys_before(world.event_count());
-    let shown = written.filter(|(entry, _)| !has_only_term(world, *entry)).map(|(_, key)| key);
-    let mut keys = shown.chain(stored_keys(world, KEYS_MAX)).cloned().chain(committed_keys(world));
+    let mut keys =
+        written_keys(session).chain(stored_keys(world, KEYS_MAX)).cloned().chain(committed_keys(world));
     let Some(first) = keys.next() else { return false };
     keys.any(|key| key != first)
+}
+
+/// Returns the keys that were written so far, in the order of their first writes.
+pub(super) fn written_keys(session: &PageSession) -> impl Iterator<Item = &Arc<str>> {
+    let world = session.world();
+    let written = session.past().writes.keys_before(world.event_count());
+    written.filter(|(entry, _)| !has_only_term(world, *entry)).map(|(_, key)| key)
 }
 
 /// Returns up to `count` keys, the most important first: the key on the stage, the keys written last, and then others.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use mini_raft_core::raft::Index;
 use mini_raft_core::sim::{Machine, World};
 
-use super::keys::ranked_keys;
+use super::keys::{ranked_keys, written_keys};
 use super::view::KEYS_MAX;
 use crate::analysis::Analysis;
 use crate::analysis::applied::JustApplied;
@@ -43,7 +43,7 @@ pub enum Room {
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DataTable {
-    /// The keys. Each keeps its column while it is shown.
+    /// The keys, in the order of their columns.
     pub keys: Vec<Arc<str>>,
     /// Whether other keys did not fit.
     pub has_more_keys: bool,
@@ -96,8 +96,8 @@ pub fn applied_heading() -> &'static str {
     t!("heading above log indexes" => "applied")
 }
 
-/// Returns the table for the present moment. `shown` has the keys of the previous table.
-pub fn data_table(session: &PageSession, room: Room, shown: &[Arc<str>]) -> DataTable {
+/// Returns the table for the present moment.
+pub fn data_table(session: &PageSession, room: Room) -> DataTable {
     let analysis = session.analysis();
     let world = session.world();
     let name_width = name_width(session);
@@ -106,7 +106,9 @@ pub fn data_table(session: &PageSession, room: Room, shown: &[Arc<str>]) -> Data
         Room::Width(width) => fitting_keys(session, width - name_width - applied_width),
         Room::Unlimited => (ranked_keys(session, KEYS_MAX), false),
     };
-    let keys = in_their_columns(keys, shown);
+    // Which writes the page has seen of a real cluster depends on when it was loaded.
+    let written = if world.record().is_some() { Vec::new() } else { written_keys(session).collect() };
+    let keys = in_their_columns(keys, &written);
     let mut widths: Vec<f64> = keys.iter().map(|key| key_width(world, key)).collect();
     if let Room::Width(width) = room {
         share_width(&mut widths, width - name_width - applied_width);
@@ -120,17 +122,24 @@ pub fn data_table(session: &PageSession, room: Room, shown: &[Arc<str>]) -> Data
     DataTable { keys, has_more_keys, columns, rows }
 }
 
-/// Leaves the shown keys where they are. New ones take the columns that have become free, and then further ones.
-fn in_their_columns(mut keys: Vec<Arc<str>>, shown: &[Arc<str>]) -> Vec<Arc<str>> {
-    sort_by_key(&mut keys, Arc::clone);
-    let mut new_keys = keys.iter().filter(|key| !shown.contains(key));
-    let mut columns = Vec::new();
-    for old in shown {
-        let key = if keys.contains(old) { Some(old) } else { new_keys.next() };
-        columns.extend(key.cloned());
+/// Orders the keys by the run alone, so that a reload or a jump in time gives the same columns.
+///
+/// Keys take the columns in turn, in the order of their first writes. So with three columns, the fourth key belongs
+/// where the first stood, and moves no other. A key whose column is taken gets a free one.
+fn in_their_columns(mut keys: Vec<Arc<str>>, written: &[&Arc<str>]) -> Vec<Arc<str>> {
+    let turn = |key: &Arc<str>| written.iter().position(|other| *other == key);
+    sort_by_key(&mut keys, |key| (turn(key).unwrap_or(usize::MAX), key.clone()));
+    let count = keys.len();
+    let mut columns = vec![None; count];
+    let mut others = Vec::new();
+    for key in keys {
+        match turn(&key) {
+            Some(turn) if columns[turn % count].is_none() => columns[turn % count] = Some(key),
+            _ => others.push(key),
+        }
     }
-    columns.extend(new_keys.cloned());
-    columns
+    let mut others = others.into_iter();
+    columns.into_iter().filter_map(|key| key.or_else(|| others.next())).collect()
 }
 
 /// Limits long values to the room that the other keys leave, and adds the empty columns.

@@ -32,7 +32,7 @@ fn what_the_table_shows_is_true() {
         for _ in 0..SCRIPT_FRAMES {
             run.frame();
             data.catch_up(&run.witness);
-            let table = data_table(&run.session, Room::Width(20.0 + seed as f64), &[]);
+            let table = data_table(&run.session, Room::Width(20.0 + seed as f64));
             for (id, row) in run.witness.ids().zip(&table.rows) {
                 judge_row(&run, &data, id, row, &table.keys, &mut verdicts);
             }
@@ -138,12 +138,13 @@ fn a_second_key_reaches_the_stage_once_it_is_written() {
 fn the_table_is_there_from_the_start_and_a_key_keeps_its_column() {
     let mut session = writing("m z a b", "");
     assert!(has_table(&session));
-    let mut table = data_table(&session, PHONE, &[]);
+    let mut table = data_table(&session, PHONE);
     assert!(table.rows.iter().all(|row| row.applied.is_empty() && row.note.is_none()));
     for (ms, expected) in [(390, "m"), (590, "m z"), (790, "m z a"), (990, "b z a")] {
         run_to(&mut session, ms);
-        table = data_table(&session, PHONE, &table.keys);
+        table = data_table(&session, PHONE);
         assert_eq!(table.keys.join(" "), expected);
+        assert_eq!(data_table(&session.reloaded(), PHONE).keys, table.keys, "after a reload");
     }
 }
 
@@ -152,10 +153,10 @@ fn a_narrow_table_has_the_keys_written_last_also_after_a_snapshot() {
     for config in ["", PAPER] {
         let mut session = writing("a b c z y d x", config);
         run_to(&mut session, 1_600);
-        let table = data_table(&session, PHONE, &[]);
-        assert_eq!(table.keys.join(" "), "d x y");
+        let table = data_table(&session, PHONE);
+        assert_eq!(table.keys.join(" "), "x y d");
         assert!(table.has_more_keys);
-        assert_eq!(data_table(&session, Room::Unlimited, &[]).keys.len(), 7);
+        assert_eq!(data_table(&session, Room::Unlimited).keys.len(), 7);
     }
 }
 
