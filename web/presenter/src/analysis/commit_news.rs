@@ -11,7 +11,7 @@ use crate::msg::is_you;
 impl Analysis<'_> {
     /// Returns the news that a leader has committed the entries after `from`, up to `to`. It is about the first of these
     /// that applies: a write that a retry has brought back, a finished change of members, the user's write of an earlier
-    /// term, the user's command, and the last entry.
+    /// term, an unconfirmed write of the scripted client, the user's command, and the last entry.
     pub(super) fn news_of_commit(self, event: &Event, from: Index, to: Index) -> Option<News> {
         let leader = event.node?;
         let last = EntryId { term: event.term, index: to };
@@ -50,6 +50,10 @@ impl Analysis<'_> {
                 is_own: true,
                 kind: CommitKind::Inherited,
             });
+        }
+
+        if let Some(news) = self.fate_of_scripted_write(event, to) {
+            return Some(news);
         }
 
         let own = new_entries.iter().find(|entry| command(entry).is_some_and(|sent| is_you(&sent.client)));

@@ -1,9 +1,10 @@
 //! The data of the servers: their values, how these relate, and what became of a repeated request.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use mini_raft_core::kv::{ClientId, Op};
+use mini_raft_core::kv::{ClientId, KvCommand, KvMachine, Op};
 use mini_raft_core::raft::{Entry, EntryId, Index, Log, NodeId, Rule, Rules};
 use mini_raft_core::sim::{EventKind, Machine, World};
 
@@ -12,6 +13,10 @@ pub use crate::history::writes::command;
 
 /// How many entries are searched for a request.
 pub const LOOK_BACK: usize = 24;
+/// How many entries are searched for the earlier requests of one client.
+const SEARCHED_MAX: usize = 500;
+/// To decode a larger snapshot after each event would slow down the page.
+const SNAPSHOT_BYTES_MAX: usize = 4_096;
 
 /// The rules without which a server may apply a repeat, because it has lost the client's session.
 const KEEP_SESSIONS: [Rule; 2] = [Rule::ExpiredRequestRefused, Rule::SnapshotCarriesSessions];
@@ -90,29 +95,67 @@ impl Analysis<'_> {
     }
 }
 
-/// Returns what a server did with the entry at this index, if it has applied it and an earlier one has the same request.
-/// `None` also if that is unknown.
+/// Returns what a server did with the entry at this index, if it has applied it, and its request is not new. `None` also
+/// if that is unknown.
 pub fn repeat(machine: &Machine, index: Index) -> Option<Repeat> {
     let node = machine.node().filter(|node| index <= node.last_applied())?;
-    let client = repeating_client(node.log(), index)?;
+    let log = node.log();
     if !node.rules().keeps(Rule::RequestAppliedOnce) {
-        return Some(Repeat::AppliedTwice);
+        return has_earlier_copy(log, index).then_some(Repeat::AppliedTwice);
     }
     // Without one of these rules, the session may be a new one that the repeat itself has made.
     if !KEEP_SESSIONS.iter().all(|rule| node.rules().keeps(*rule)) {
         return None;
     }
-    machine.kv()?.session(&client).map(|_| Repeat::Skipped)
+    let own = command(log.get(index)?)?;
+    machine.kv()?.session(&own.client)?;
+    // The state machine skips a request unless its number is higher than all before it. A late copy may come after
+    // later requests, and a snapshot may have replaced those.
+    let is_old = earlier_requests(log, index, &own.client)
+        .any(|earlier| earlier.request > own.request || is_same_request(&earlier, &own))
+        || last_request_in_snapshot(log, &own.client).is_some_and(|last| last >= own.request);
+    is_old.then_some(Repeat::Skipped)
 }
 
-/// Returns the client of the entry at this index, if an earlier entry of the log has the same request.
-pub(super) fn repeating_client(log: &Log, index: Index) -> Option<ClientId> {
-    let own = command(log.get(index)?)?;
-    let earlier = (1..index.0).rev().take(LOOK_BACK).filter_map(|index| log.get(Index(index)));
-    let before = earlier.filter_map(command).find(|other| other.client == own.client)?;
+/// Returns the indexes in this range whose entries a server has skipped.
+pub(crate) fn skipped_indexes(machine: &Machine, indexes: RangeInclusive<u64>) -> Vec<u64> {
+    let Some(node) = machine.node() else { return Vec::new() };
+    let mut skipped = Vec::new();
+    // A request that is higher than the last one that was applied is new, which saves most searches.
+    let mut applied: Vec<KvCommand> = Vec::new();
+    for index in indexes {
+        let Some(own) = node.log().get(Index(index)).and_then(command) else { continue };
+        let before = applied.iter().rfind(|other| other.client == own.client);
+        let is_new = before.is_some_and(|before| before.request < own.request);
+        if !is_new && repeat(machine, Index(index)) == Some(Repeat::Skipped) {
+            skipped.push(index);
+        } else {
+            applied.push(own);
+        }
+    }
+    skipped
+}
+
+/// Whether an earlier entry of the log has the same request as the one at this index.
+pub(super) fn has_earlier_copy(log: &Log, index: Index) -> bool {
+    let Some(own) = log.get(index).and_then(command) else { return false };
+    earlier_requests(log, index, &own.client).any(|earlier| is_same_request(&earlier, &own))
+}
+
+/// Returns the last few requests of a client before this index, the latest first.
+fn earlier_requests(log: &Log, index: Index, client: &ClientId) -> impl Iterator<Item = KvCommand> {
+    let entries = (1..index.0).rev().take(SEARCHED_MAX).map_while(|index| log.get(Index(index)));
+    entries.filter_map(command).filter(move |other| other.client == *client).take(LOOK_BACK)
+}
+
+fn is_same_request(one: &KvCommand, other: &KvCommand) -> bool {
     // A request that found no session had no effect, and comes again with another stamp.
-    let has_same_stamp = before.stamp.map(|stamp| stamp.since) == own.stamp.map(|stamp| stamp.since);
-    (before.request == own.request && has_same_stamp).then_some(own.client)
+    one.request == other.request && one.stamp.map(|stamp| stamp.since) == other.stamp.map(|stamp| stamp.since)
+}
+
+fn last_request_in_snapshot(log: &Log, client: &ClientId) -> Option<u64> {
+    let snapshot = log.snapshot().filter(|snapshot| snapshot.data.len() <= SNAPSHOT_BYTES_MAX)?;
+    Some(KvMachine::restore(&snapshot.data).ok()?.session(client)?.request)
 }
 
 /// Returns the operation in an entry, if it has one.

@@ -8,6 +8,7 @@ use mini_raft_sim::servers::{reaches, reaches_majority};
 use super::Analysis;
 use super::election::candidates;
 use super::poll::vote_of;
+use super::removed_server::has_missed_removal;
 use super::states::State;
 use super::votes::NoVote;
 
@@ -21,6 +22,10 @@ pub(super) fn election_state(analysis: Analysis, leader: Option<&Server>) -> Opt
     let mut rivals = Vec::new();
     let mut pre_votes = Vec::new();
     for server in candidates(world).filter(|server| !is_cut_off(world, server.id())) {
+        // Such a server cannot win, and has a state of its own.
+        if has_missed_removal(world, server) {
+            continue;
+        }
         if server.role() == RoleName::PreCandidate {
             pre_votes.push(pre_vote(analysis, server));
         } else if leader.is_none_or(|leader| leader.current_term() < server.current_term()) {

@@ -4,6 +4,7 @@ use mini_raft_core::raft::{NodeId, RoleName};
 use mini_raft_sim::servers::{are_connected, groups, reaches};
 
 use super::election::SlowNetwork;
+use super::removed_server::disruptive_server;
 use super::states::{State, runs, working_leader};
 use super::{Analysis, is_untracked, servers};
 
@@ -15,6 +16,8 @@ pub enum Health {
     SeveralLeaders,
     /// The leader reaches a majority, but not all voters.
     Degraded,
+    /// A leader reaches a majority, but this server has missed its removal, and deposes each leader.
+    Disrupted(NodeId),
     /// There is no leader with a majority, but a majority could elect one.
     #[default]
     NoLeader,
@@ -34,6 +37,9 @@ impl Analysis<'_> {
             return Health::Untracked(node.id());
         }
         if let Some(leader) = working_leader(self.world) {
+            if let Some(node) = disruptive_server(self.world) {
+                return Health::Disrupted(node);
+            }
             if !self.reaches_all_voters(leader.id()) {
                 return Health::Degraded;
             }

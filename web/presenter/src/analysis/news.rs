@@ -9,6 +9,7 @@ use super::Analysis;
 use super::importance::Importance;
 use super::links::beyond_split;
 use super::reads::{ReadAnswer, arrived_answer};
+use super::scripted_write::is_scripted_message;
 use super::votes::won_as_outsider;
 use crate::history::past_events::Past;
 
@@ -126,6 +127,11 @@ pub enum News {
         leader: NodeId,
         op: Op,
     },
+    /// A new leader's first commit has decided a write of Play's scripted client, which was never confirmed.
+    ScriptedWriteDecided {
+        op: Op,
+        has_survived: bool,
+    },
     SnapshotInstalled {
         node: NodeId,
     },
@@ -157,6 +163,10 @@ pub enum DroppedMessage {
     VoteReply,
     /// Entries, a heartbeat, a snapshot, or the answer to one of these.
     Replication,
+    /// The request of Play's scripted client.
+    ScriptedRequest,
+    /// The answer to it.
+    ScriptedAnswer,
     /// Any other message, or one that the page no longer remembers.
     Other,
 }
@@ -185,6 +195,7 @@ impl News {
             | News::OldLeaderRepaired { .. }
             | News::Read(_)
             | News::RetryCommitted { .. }
+            | News::ScriptedWriteDecided { .. }
             | News::SnapshotInstalled { .. } => Importance::Change,
             News::Violation => Importance::Violation,
             _ => Importance::Action,
@@ -342,7 +353,7 @@ fn of_command(command: &Command, event: &Event, world: &World, past: Past) -> Op
             learners: node_ids(world, learners),
         },
         Command::Snapshot { .. } => News::SnapshotTaken { node: event.node? },
-        Command::Drop(filter) if filter.id.is_some() => News::Dropped(dropped_message(event, past)),
+        Command::Drop(filter) if filter.id.is_some() => News::Dropped(dropped_message(event, world, past)),
         Command::Hold(filter) => News::Handled { message: filter.id?, how: Handling::Held },
         Command::Release(filter) => News::Handled { message: filter.id?, how: Handling::Released },
         Command::Duplicate(filter) => News::Handled { message: filter.id?, how: Handling::Duplicated },
@@ -352,10 +363,15 @@ fn of_command(command: &Command, event: &Event, world: &World, past: Past) -> Op
 }
 
 /// Returns what the command in this event has dropped. The next event has the message.
-fn dropped_message(command: &Event, past: Past) -> DroppedMessage {
+fn dropped_message(command: &Event, world: &World, past: Past) -> DroppedMessage {
     let next = past.event(command.seq + 1).map(|event| &event.kind);
     let Some(EventKind::Drop { payload, .. }) = next else { return DroppedMessage::Other };
-    let NetworkPayload::Peer(message) = &**payload else { return DroppedMessage::Other };
+    let message = match &**payload {
+        NetworkPayload::Peer(message) => message,
+        other if !is_scripted_message(world, other) => return DroppedMessage::Other,
+        NetworkPayload::Request { .. } => return DroppedMessage::ScriptedRequest,
+        NetworkPayload::Reply { .. } => return DroppedMessage::ScriptedAnswer,
+    };
     match message.body {
         Body::RequestVote(_) => DroppedMessage::VoteRequest,
         Body::RequestVoteReply(_) => DroppedMessage::VoteReply,

@@ -13,6 +13,7 @@ use super::election::{SlowNetwork, can_elect, lost_too_many_disks, slow_network}
 use super::election_state::election_state;
 use super::importance::Importance;
 use super::reads::{ReadAnswer, answer_in_flight, is_reading_at};
+use super::removed_server::{deposes_leaders, disruptive_server, has_missed_removal};
 use super::request_wait::{Wait, request_wait};
 use super::requests::SCRIPTED_CLIENT;
 use super::sides::joint_configuration;
@@ -94,6 +95,10 @@ pub enum State {
     Untracked { node: NodeId },
     /// The user's request waits.
     Waiting(Wait),
+    /// No server leads, and this write of Play's scripted client was never confirmed.
+    ScriptedWriteUnconfirmed { op: Op },
+    /// A server does not know that it was removed. If it `is_disruptive`, its elections depose the leaders.
+    MissedRemoval { node: NodeId, is_disruptive: bool },
     /// No server is a leader, and none that reaches a majority asks for votes.
     NoLeader,
     /// No other state holds, but the leader has an uncommitted entry without a command.
@@ -163,12 +168,16 @@ impl State {
             State::CandidateCutOff { .. }
             | State::PreCandidateCutOff { .. }
             | State::LaterTerm { .. }
+            | State::MissedRemoval { is_disruptive: false, .. }
             | State::PreVoteRefused { .. } => Importance::Server,
             State::OldLeader { .. }
             | State::TwoLeaders { .. }
             | State::LeaderCutOff { .. }
-            | State::LeaderPaused { .. } => Importance::Leader,
-            State::Copying { .. } | State::Reading { .. } => Importance::Request,
+            | State::LeaderPaused { .. }
+            | State::MissedRemoval { is_disruptive: true, .. } => Importance::Leader,
+            State::Copying { .. } | State::Reading { .. } | State::ScriptedWriteUnconfirmed { .. } => {
+                Importance::Request
+            }
             State::TooFewRunning { .. }
             | State::DisksLost { .. }
             | State::Disconnected
@@ -207,8 +216,15 @@ impl Analysis<'_> {
         if let Some(obstacle) = deadlock(world).or_else(|| slow_network(world).map(State::TooSlow)) {
             return vec![obstacle];
         }
-        let waiting = request_wait(self, None).map(State::Waiting);
-        let states = [election_state(self, None), hindered_leader(world), waiting];
+        // The visitor's own request matters more than that of the scripted client.
+        let waiting = match request_wait(self, None) {
+            Some(wait) => Some(State::Waiting(wait)),
+            None => {
+                self.undecided_scripted_write().map(|op| State::ScriptedWriteUnconfirmed { op: op.clone() })
+            }
+        };
+        let removed = disruptive_server(world).map(|node| State::MissedRemoval { node, is_disruptive: true });
+        let states = [election_state(self, None), hindered_leader(world), waiting, removed];
         let states: Vec<State> = states.into_iter().flatten().collect();
         if states.is_empty() { vec![State::NoLeader] } else { states }
     }
@@ -296,6 +312,9 @@ fn why_not_following(analysis: Analysis, leader: &Server, server: &Server) -> Op
     let is_cut_off = || !reaches_majority(world, node);
     let committed = leader.commit_index();
     let is_behind = server.commit_index() < committed && server.log().last().index < committed;
+    if has_missed_removal(world, server) {
+        return Some(State::MissedRemoval { node, is_disruptive: deposes_leaders(world, node) });
+    }
     match server.role() {
         RoleName::Leader if term < leader.current_term() && is_cut_off() => {
             Some(State::OldLeader { old: node, new: leader.id() })

@@ -7,7 +7,7 @@ use mini_raft_core::sim::{Client, Event, EventKind, World};
 use mini_raft_sim::servers::log_of;
 
 use super::Analysis;
-use super::data::{command, repeating_client};
+use super::data::{command, has_earlier_copy};
 use crate::history::writes::Write;
 
 impl<'a> Analysis<'a> {
@@ -77,7 +77,7 @@ impl<'a> Analysis<'a> {
         // A snapshot may have replaced the earlier entry.
         let write = command(entry).and_then(|command| self.write_of(&command.client, command.request));
         let first = write.and_then(|write| final_entry(self.world, write));
-        first.is_some_and(|first| first.index < entry.index) || repeating_client(log, entry.index).is_some()
+        first.is_some_and(|first| first.index < entry.index) || has_earlier_copy(log, entry.index)
     }
 
     /// Returns this request, if it is a write of the visitor.

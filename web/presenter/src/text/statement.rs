@@ -199,6 +199,21 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
         State::LeaderPaused { leader } if is_old_leader(world, leader) => server::are_paused(&[leader]),
         State::LeaderPaused { leader } => tr!("The leader, {leader}, is paused and sends no heartbeats."),
         State::Waiting(wait) => waiting_request(wait, may_cite_rule),
+        State::ScriptedWriteUnconfirmed { ref op } => {
+            // Translators: "app" is the name of a client, and stays as it is.
+            tr!("“app” sent {change}, but it was never confirmed.", change = change(op))
+        }
+        State::MissedRemoval { node, is_disruptive: true } if may_cite_rule => {
+            tr!(
+                "{node} does not know of its removal, so its elections depose leaders. A crash or CheckQuorum ends this."
+            )
+        }
+        State::MissedRemoval { node, is_disruptive: true } => {
+            tr!("{node} does not know of its removal, so its elections depose leaders.")
+        }
+        State::MissedRemoval { node, .. } => {
+            tr!("{node} does not know of its removal, and asks for votes in vain.")
+        }
         State::Untracked { node } => super::live::untracked(node),
         State::Uncommitted { leader } => {
             tr!("{leader} leads, and its last entry is not committed yet.")
@@ -268,6 +283,9 @@ fn dropped(message: DroppedMessage) -> String {
         DroppedMessage::Replication => {
             tr!("A message is dropped. A leader resends whatever is missing.")
         }
+        // Translators: "app" is the name of a client, and stays as it is.
+        DroppedMessage::ScriptedRequest => tr!("The write of “app” is dropped. It is not sent again."),
+        DroppedMessage::ScriptedAnswer => tr!("The answer is dropped, so “app” never hears of its write."),
         DroppedMessage::Other => tr!("A message is dropped, and nobody is told."),
     }
 }
@@ -416,6 +434,13 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
         }
         News::RetryCommitted { leader, ref op } => {
             tr!("{leader} commits {change} only because your client sent it again.", change = change(op))
+        }
+        News::ScriptedWriteDecided { ref op, has_survived: true } => {
+            tr!("The write {change} survives, although it was never confirmed.", change = change(op))
+        }
+        News::ScriptedWriteDecided { ref op, has_survived: false } => {
+            // Translators: "app" is the name of a client, and stays as it is.
+            tr!("The unconfirmed write {change} is lost. “app” does not send it again.", change = change(op))
         }
         News::SnapshotInstalled { node } => {
             tr!("{node} catches up with a snapshot: a copy of all the data.")

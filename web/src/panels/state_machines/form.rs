@@ -22,7 +22,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let RequestFields { operation, key, value, expected, to, once } = use_preferences().request;
     let shared = use_shared();
-    let has_options = move || shared.shows(Part::RequestOptions);
+    let has_options = move || shared.has(Feature::Ask);
     let nodes = Memo::new(move |_| view.read().nodes.iter().map(|column| column.node).collect::<Vec<_>>());
     effect(move || {
         // Another run may not have the selected node.
@@ -62,8 +62,14 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             value.set(city.to_owned());
         }
     });
+    // Nobody can see a space at the end of a key. A real cluster may have such keys, so there they stay as typed.
+    let is_simulated = use_run().view(Refresh::Event, |session| !session.run().is_recording());
+    let key_pattern = move || is_simulated.get().then_some(r".*\S.*");
     let send = move |event: SubmitEvent| {
         event.prevent_default();
+        if is_simulated.get_untracked() {
+            key.update(|key| *key = key.trim().to_owned());
+        }
         let [key, value, expected] =
             [key, value, expected].map(|field| Arc::<str>::from(field.get_untracked()));
         dispatcher.send(ClusterMsg::Request {
@@ -88,7 +94,16 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
             </label>
             <label class="request-key">
                 <span>{t!("Key")}</span>
-                <input type="text" autocomplete="off" autocapitalize="off" spellcheck="false" maxlength="64" required bind:value=key/>
+                <input
+                    type="text"
+                    autocomplete="off"
+                    autocapitalize="off"
+                    spellcheck="false"
+                    maxlength="64"
+                    pattern=key_pattern
+                    required
+                    bind:value=key
+                />
             </label>
             <label class="request-expected" hidden=move || !takes_expected()>
                 <span>{t!("Expected")}</span>

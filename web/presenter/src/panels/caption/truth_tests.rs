@@ -11,6 +11,7 @@ use mini_raft_core::sim::{Command, Endpoint, Event, EventKind, NetworkPayload, T
 use super::narrator::{Line, Narrator};
 use super::present_tests::is_next_step;
 use super::statement::Statement;
+use super::view::CHARS_MAX;
 use crate::analysis::data::{command, op_of};
 use crate::analysis::news::{CommitKind, DroppedMessage, Handling, News};
 use crate::analysis::request_wait::Wait;
@@ -22,9 +23,6 @@ use crate::test_support::random_runs::witness::{Server, Witness, is_majority};
 use crate::test_support::random_runs::{
     FRAME_MS, FRAMES, PAPER, RandomRun, Verdicts, latency, playing, scenario, seeds, set,
 };
-
-/// The number of characters that fit into the caption.
-const LENGTH_MAX: usize = 110;
 
 /// A page with its caption.
 pub(super) struct Page {
@@ -247,6 +245,11 @@ impl Witness {
                 self.leads(leader) && self.server(leader).commit < self.server(leader).last.index
             }
             State::Waiting(wait) => self.confirms_wait(wait),
+            State::ScriptedWriteUnconfirmed { ref op } => nobody_leads && self.is_unconfirmed(op),
+            State::MissedRemoval { node, .. } => {
+                let is_outside = |id| !self.configuration(id).members().contains(&node);
+                self.runs(node) && self.configuration(node).is_voter(node) && self.ids().any(is_outside)
+            }
             State::NoLeader => self.servers.iter().all(|it| it.role != Some(RoleName::Leader)),
             State::Degraded { leader, running, voters } => {
                 let all = self.configuration(leader).all_voters();
@@ -308,6 +311,16 @@ impl Witness {
             Wait::Unconfirmed { .. } => is_committed,
             Wait::Gone => !is_committed && !self.ids().any(|id| self.runs(id) && has_write(id)),
         }
+    }
+
+    /// Whether the last request with this operation has no result.
+    fn is_unconfirmed(&self, write: &Op) -> bool {
+        let last = self.events.iter().rev().find_map(|event| match &event.kind {
+            EventKind::Invoke { op, .. } if op == write => Some(true),
+            EventKind::Return { op, result, .. } if op == write => Some(result.is_err()),
+            _ => None,
+        });
+        last == Some(true)
     }
 
     /// Whether the log that ends with this entry has its request twice.
@@ -440,6 +453,12 @@ impl Witness {
                     News::Committed { leader, op: op.clone(), is_own: true, kind: CommitKind::Direct };
                 own.any(|entry| !self.is_committed(entry.id())) && self.reports(event, &commit)
             }
+            News::ScriptedWriteDecided { ref op, has_survived } => {
+                let mut own = self.entries.values().filter(|entry| op_of(entry).as_ref() == Some(op));
+                any(&|kind| matches!(kind, EventKind::Fact(Fact::Committed { .. })))
+                    && self.is_unconfirmed(op)
+                    && has_survived == own.any(|entry| self.is_committed(entry.id()))
+            }
             News::SnapshotInstalled { node } => {
                 fact(node, &|it| matches!(it, Fact::SnapshotInstalled { .. }))
             }
@@ -499,7 +518,7 @@ fn every_statement_is_reached_and_is_true_and_fits() {
                 verdicts.judge(&run, "State", &state, run.witness.confirms_state(&state));
             }
             let sentence = line.statement.sentence(run.session.world());
-            let fits = sentence.chars().count() <= LENGTH_MAX;
+            let fits = sentence.chars().count() <= CHARS_MAX;
             match &line.statement {
                 Statement::News(news) => {
                     let event = run.witness.event_of(news);

@@ -4,13 +4,19 @@ use mini_raft_core::sim::{Machine, World};
 
 use super::narrator::Line;
 use super::statement::Statement;
+use crate::analysis::importance::Importance;
 use crate::analysis::news::News;
 use crate::analysis::states::State;
 use crate::graphics::term_colour::hue;
+use crate::msg::PageView;
 use crate::panels::experiment::view::asks_about_write;
 use crate::session::PageSession;
+use crate::t;
+use crate::text::sentences;
 use crate::text::statement::handled;
 
+/// The number of characters that fit into the caption.
+pub(super) const CHARS_MAX: usize = 110;
 /// The style sheet would cut off a longer label of a message.
 const LABEL_CHARS_MAX: usize = 20;
 
@@ -39,7 +45,29 @@ pub fn caption_view(line: &Line, announcement: &'static str, session: &PageSessi
     if session.faq_entry().is_some() && matches!(line.statement, Statement::State(State::DisksLost { .. })) {
         return caption_with(line.statement.bare_sentence(world), announcement, world);
     }
-    caption_with(line.statement.sentence(world), announcement, world)
+    let sentence = line.statement.sentence(world);
+    if waits_for_play(line, session) {
+        let with_hint = sentences([&sentence, t!("The run is paused: press play.")]);
+        if with_hint.chars().count() <= CHARS_MAX {
+            return caption_with(with_hint, announcement, world);
+        }
+    }
+    caption_with(sentence, announcement, world)
+}
+
+/// Whether the user has just done something whose effect cannot show, because the run is paused. In the laboratory, faults
+/// are often set up in a pause, so there it takes a request.
+fn waits_for_play(line: &Line, session: &PageSession) -> bool {
+    let screen = session.screen();
+    let run = session.run();
+    let has_just_acted = run.timeline().is_at_end() && run.last_action_at() == Some(run.now());
+    if session.player.is_playing() || !screen.is_free_run() || !has_just_acted {
+        return false;
+    }
+    match line.statement {
+        Statement::News(News::Requested { .. }) | Statement::State(State::Waiting(_)) => true,
+        _ => screen.view == PageView::Play && line.statement.importance() == Importance::Action,
+    }
 }
 
 /// Returns the caption with this text.

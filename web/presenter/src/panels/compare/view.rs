@@ -5,6 +5,7 @@ use std::sync::Arc;
 use mini_raft_core::check::Checks;
 use mini_raft_core::raft::{Index, Log, NodeId};
 use mini_raft_core::sim::{Machine, Status, World};
+use mini_raft_core::time::Micros;
 use mini_raft_sim::servers::log_of;
 
 use crate::analysis::data::all_keys;
@@ -18,6 +19,9 @@ const COLUMNS: u64 = 12;
 const BEFORE: u64 = 3;
 /// Maximum number of keys. Those with differences come first.
 const KEYS_MAX: usize = 12;
+/// How far the other branch is simulated beyond its end, for each update of the view. If the present is even later, both
+/// branches are shown at that limit.
+const RUN_ON_MAX: Micros = Micros::from_millis(30_000);
 /// The names of a run without a rule, and of the same steps with it.
 const RULES: [&str; 2] = ["Without the rule", "With the rule"];
 
@@ -97,8 +101,11 @@ pub fn compare_view(session: &PageSession) -> Option<CompareView> {
     let branches = session.run().branches();
     let present = branches.timeline();
     let now = session.world().now();
-    let (at, other_at) = if comparison.at_ends { (present.end(), other.end()) } else { (now, now) };
-    let theirs = other.at(other_at);
+    let common = now.min(other.end() + RUN_ON_MAX);
+    let (at, other_at) = if comparison.at_ends { (present.end(), other.end()) } else { (common, common) };
+    let mut theirs = other.at(other_at);
+    // The other branch may have been left earlier. A copy of it runs on.
+    theirs.run_until(other_at, &mut Vec::new());
     let ours = (at != now).then(|| present.at(at));
     let ours = ours.as_ref().unwrap_or(session.run().present());
     let are_stopped = [session.is_script_stopped(present, ours), session.is_script_stopped(other, &theirs)];

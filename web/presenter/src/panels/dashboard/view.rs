@@ -63,6 +63,12 @@ pub fn health_words(health: Health) -> (&'static str, &'static str, String) {
             ("degraded", "Degraded", "the leader can count on a majority, not on every voter")
         }
         Health::SeveralLeaders => ("degraded", "Degraded", "more than one server acts as the leader"),
+        Health::Disrupted(node) => {
+            let about = format!(
+                "{node} does not know of its removal, so its elections depose leaders: crash it, or turn on CheckQuorum"
+            );
+            return ("degraded", "Disrupted", about);
+        }
         Health::Untracked(node) => {
             return ("unknown", "Unknown", format!("the page has lost track of {node}"));
         }

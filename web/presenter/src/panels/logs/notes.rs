@@ -12,9 +12,9 @@ use mini_raft_sim::servers::log_of;
 use super::cell::LogCellView;
 use super::fit::Fit;
 use crate::analysis::Analysis;
-use crate::analysis::data::{Repeat, has_only_term, repeat};
+use crate::analysis::data::{has_only_term, skipped_indexes};
 use crate::analysis::logs::LogNews;
-use crate::cluster_view::log::{LogCell, LogRow};
+use crate::cluster_view::log::LogRow;
 use crate::graphics::entry::{EntryView, Mark};
 use crate::text::labels::{entry_words, snapshot_words};
 use crate::text::{self, sentences};
@@ -161,15 +161,8 @@ fn wrong_index(machine: &Machine, news: &LogNews, own: Option<&LogNews>) -> Opti
 /// Adds to each note the indexes of the repeated requests that its server has skipped.
 pub(super) fn mark_skipped(notes: &mut [LogNote], rows: &[LogRow], world: &World) {
     for ((note, row), machine) in notes.iter_mut().zip(rows).zip(world.machines()) {
-        for (position, LogCell { index, label, .. }) in row.cells.iter().enumerate() {
-            // Comparing labels is cheaper than decoding requests.
-            let looks_repeated = || row.cells[..position].iter().any(|earlier| earlier.label == *label);
-            if !label.is_empty()
-                && looks_repeated()
-                && repeat(machine, Index(*index)) == Some(Repeat::Skipped)
-            {
-                note.skipped.push(*index);
-            }
+        if let Some((first, last)) = row.cells.first().zip(row.cells.last()) {
+            note.skipped = skipped_indexes(machine, first.index..=last.index);
         }
     }
 }

@@ -73,8 +73,11 @@ fn of_news(news: &News, session: &PageSession, parts: Parts) -> Option<String> {
     }
     // A lesson has no caption: its cards bring the rules, and say when an entry is committed.
     if session.shows_lesson() {
-        return (!matches!(news, News::Committed { .. } | News::RetryCommitted { .. }))
-            .then(|| statement::bare_news(news));
+        return (!matches!(
+            news,
+            News::Committed { .. } | News::RetryCommitted { .. } | News::ScriptedWriteDecided { .. }
+        ))
+        .then(|| statement::bare_news(news));
     }
     // "Only a majority can decide" would mislead. The caption announces the deadlock itself.
     let is_stuck = analysis.states()[0].is_deadlock();

@@ -10,8 +10,10 @@ mod parts;
 #[cfg(test)]
 mod tests;
 
+use mini_raft_core::raft::RoleName;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_sim::servers::running;
 
 use super::PageSession;
 use crate::msg::{Embedding, PageView, Projector, Regions, Selection};
@@ -38,6 +40,8 @@ pub struct Screen {
     pub(crate) is_figure: bool,
     /// Whether the card shows a task of a lesson.
     pub(crate) is_task: bool,
+    /// Whether several running servers act as leaders.
+    pub(crate) has_several_leaders: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -133,6 +137,8 @@ pub enum Feature {
     /// The data stands above the laboratory's tabs, because the text around a frame may refer to it.
     DataAboveTabs,
     RequestForm,
+    /// The form's list *Ask*. Play has it while "the leader" could mean more than one server.
+    Ask,
     /// The form's box *once*. A lecture lacks it after *Let it run* too, so that *Send* does not move.
     Once,
     /// The findings of a message log, in place of the laboratory's tabs, and the legend of what it proves.
@@ -204,6 +210,9 @@ impl Screen {
                 let place = if has_all_panels { Feature::SidePanel } else { Feature::Column };
                 !is_log && self.leads != Leads::Course && self.has(place)
             }
+            Feature::Ask => {
+                self.parts.has(Part::RequestOptions) || (self.is_free_run() && self.has_several_leaders)
+            }
             Feature::Once => {
                 self.parts.has(Part::RequestOptions) && !is_by_hand && !self.has(Feature::LectureTools)
             }
@@ -271,6 +280,8 @@ impl PageSession {
                 .values()
                 .any(|disk| disk.log.len() > GIVEN_ENTRIES_MAX),
             is_task: self.course.open().is_some_and(|open| matches!(open.attempt.page(), Page::Task(_))),
+            has_several_leaders: running(self.world()).filter(|node| node.role() == RoleName::Leader).count()
+                > 1,
             are_experiments_open: self.wants_experiments.unwrap_or(!is_on_projector),
         }
     }

@@ -10,6 +10,7 @@ use super::{
     FieldView, InspectorView, Past, PeerRow, Section, Why, campaign, entry, event, moment, plain, what_if,
 };
 use crate::analysis::Analysis;
+use crate::analysis::removed_server::has_missed_removal;
 use crate::analysis::role::{Following, LostLeadership, Origin, following};
 use crate::history::related_events::{first_open, reason};
 use crate::history::silence::{faults_behind, isolated_by};
@@ -19,6 +20,11 @@ use crate::{t, text, tr};
 const FOLLOWS: Clause = Clause {
     section: "§5.2",
     rule: "A follower stays a follower as long as it hears from the leader, or gives its vote, before its timer runs out.",
+};
+
+const REMOVED: Clause = Clause {
+    section: "§6",
+    rule: "A removed server gets no heartbeats, so it times out and begins elections.",
 };
 
 /// Returns the view of a node, or `None` if there is no such node.
@@ -54,7 +60,10 @@ pub(super) fn view(analysis: Analysis, past: Past, id: NodeId) -> Option<Inspect
             view.sections.push(members_section(world, node));
             view.more.extend(why_leader(analysis, past, machine));
             view.more.extend(analysis.last_campaign(node).and_then(|last| campaign::why_not_won(&last)));
-            view.more.push(what_if::could_win(world, machine));
+            // The main answer says that such a server cannot win.
+            if !has_missed_removal(world, node) {
+                view.more.push(what_if::could_win(world, machine));
+            }
             view.more.push(what_if::would_lose(world, machine));
         }
     }
@@ -205,6 +214,8 @@ fn why(analysis: Analysis, past: Past, machine: &Machine) -> Option<Why> {
         Why { event, ..entry::why_not_committed_by(world, node, uncommitted) }
     } else if node.forgets().is_some() {
         why_no_vote(node)
+    } else if has_missed_removal(world, node) {
+        Why { event, rule: Some(REMOVED), ..plain::why_unaware_of_removal(world, node.id()) }
     } else if matches!(node.role(), RoleName::Candidate | RoleName::PreCandidate) {
         Why { event, ..campaign::why_not_leader(&analysis.votes(node)) }
     } else {

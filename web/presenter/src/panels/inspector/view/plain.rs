@@ -7,6 +7,7 @@ use mini_raft_sim::servers::log_of;
 use super::{Why, entry};
 use crate::analysis::Analysis;
 use crate::analysis::commit::{Commit, commit_of};
+use crate::analysis::removed_server::{deposes_leaders, has_missed_removal};
 use crate::analysis::role::{Following, Silence, following};
 use crate::{t, text, tr};
 
@@ -24,6 +25,9 @@ pub(super) fn why_in_role(analysis: Analysis, server: NodeId) -> Option<Why> {
     if machine.status() == Status::Paused {
         return Some(why_silent(server, t!("It is paused. Until it resumes, its messages wait for it.")));
     }
+    if has_missed_removal(analysis.world, node) {
+        return Some(why_unaware_of_removal(analysis.world, server));
+    }
     Some(match node.role() {
         RoleName::Leader => {
             let answer = match analysis.elected(node) {
@@ -40,6 +44,21 @@ pub(super) fn why_in_role(analysis: Analysis, server: NodeId) -> Option<Why> {
             why(tr!("Why has {server} not won?"), text::tally::votes(&analysis.votes(node)))
         }
     })
+}
+
+/// Explains a server that has missed its removal, and what that does to the others.
+pub(super) fn why_unaware_of_removal(world: &World, server: NodeId) -> Why {
+    let mut sentences = vec![tr!(
+        "It was removed from the cluster, but does not know that, because its log lacks the entry that removes it. So it \
+         asks for votes whenever its timer runs out, and cannot win."
+    )];
+    if deposes_leaders(world, server) {
+        sentences.push(tr!(
+            "Its higher terms depose the leaders. To end this, crash it. With CheckQuorum, servers that hear from a \
+             leader would ignore it."
+        ));
+    }
+    why(tr!("Why does {server} hear from no leader?"), text::sentences(sentences))
 }
 
 fn why_silent(server: NodeId, answer: &str) -> Why {

@@ -1,0 +1,94 @@
+//! What becomes of the write of Play's scripted client when a fault leaves it without an answer. That client never sends
+//! a write again.
+
+use mini_raft_core::kv::Op;
+use mini_raft_core::raft::{Fact, Index, NodeId, RoleName};
+use mini_raft_core::sim::event::ClientAnswer;
+use mini_raft_core::sim::{Client, Endpoint, Event, EventKind, NetworkPayload, World};
+use mini_raft_core::time::Micros;
+use mini_raft_course::what_if::safety::guarantees_hold;
+
+use super::Analysis;
+use super::news::News;
+use super::requests::{SCRIPTED_CLIENT, is_message_of};
+
+/// The last write of the scripted client, which has no confirmation, and none on its way.
+struct Unconfirmed<'a> {
+    client: &'a Client,
+    op: &'a Op,
+    sent_at: Micros,
+}
+
+impl<'a> Analysis<'a> {
+    /// Returns the unconfirmed write, from the loss of its leader until the next one is elected.
+    pub(super) fn undecided_scripted_write(self) -> Option<&'a Op> {
+        let write = unconfirmed(self.world)?;
+        let is_undecided = self.world.leader().is_none() && self.deciding_commit(write.sent_at).is_none();
+        is_undecided.then_some(write.op)
+    }
+
+    /// Returns whether the unconfirmed write has survived, if this commit up to the index `to` decides that.
+    pub(super) fn fate_of_scripted_write(self, commit: &Event, to: Index) -> Option<News> {
+        let write = unconfirmed(self.world)?;
+        if self.deciding_commit(write.sent_at)?.seq != commit.seq || !guarantees_hold(self.world) {
+            return None;
+        }
+        let machines = self.world.machines().iter();
+        let mut informed =
+            machines.filter(|machine| machine.node().is_some_and(|node| node.last_applied() >= to));
+        let session = informed.next()?.kv()?.session(write.client.id());
+        let has_survived = session.is_some_and(|session| session.request == write.client.requests());
+        if !has_survived && may_still_arrive(self.world, write.client, commit.node?) {
+            return None;
+        }
+        Some(News::ScriptedWriteDecided { op: write.op.clone(), has_survived })
+    }
+
+    /// Returns the first commit of a leader that was elected after this moment. It decides all older entries (§5.4.2).
+    fn deciding_commit(self, since: Micros) -> Option<&'a Event> {
+        let mut elected_term = None;
+        for event in self.past.important.milestones().filter(|event| event.at >= since) {
+            match event.kind {
+                EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, term, .. }) => {
+                    elected_term = Some(term);
+                }
+                EventKind::Fact(Fact::Committed { .. }) if elected_term == Some(event.term) => {
+                    return Some(event);
+                }
+                _ => {}
+            }
+        }
+        None
+    }
+}
+
+/// Whether this message is a request or an answer of the scripted client, which does not ask again.
+pub(super) fn is_scripted_message(world: &World, payload: &NetworkPayload) -> bool {
+    unconfirmed(world).is_some_and(|write| is_message_of(write.client, payload))
+}
+
+fn unconfirmed(world: &World) -> Option<Unconfirmed<'_>> {
+    // Without sessions, the state machines do not say whether they have applied a request.
+    if world.record().is_some() || world.setup().config.session_timeout.is_some() {
+        return None;
+    }
+    let client = world.clients().find(|client| &*client.id().0 == SCRIPTED_CLIENT)?;
+    let (op, sent_at) = match client.operation() {
+        Some(open) => open.is_asked_once().then_some((&open.op, open.started_at))?,
+        None => client.last().filter(|last| last.result.is_err()).map(|last| (&last.op, last.started_at))?,
+    };
+    let is_confirmation_coming = world.flights().any(|flight| {
+        is_message_of(client, &flight.payload)
+            && matches!(&*flight.payload, NetworkPayload::Reply { answer: ClientAnswer::Done { .. }, .. })
+    });
+    if is_confirmation_coming || matches!(op, Op::Get { .. }) {
+        return None;
+    }
+    Some(Unconfirmed { client, op, sent_at })
+}
+
+/// Whether the client's request may yet reach this leader or a later one.
+fn may_still_arrive(world: &World, client: &Client, leader: NodeId) -> bool {
+    let mut own = world.flights().filter(|flight| is_message_of(client, &flight.payload));
+    own.any(|flight| flight.held() || flight.to == Endpoint::Node(leader))
+}
