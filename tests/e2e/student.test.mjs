@@ -219,9 +219,9 @@ pageTest("The teacher's texts outlast their tab, and a Chinese title names the f
   await page.close();
   const next = await context.newPage();
   await next.goto(url + START.fragment);
-  await choose(next, "node-1", "Time out");
+  await choose(next, "node-2", "Time out");
   await play(next);
-  await becomes(next, "node-1", { role: "leader" });
+  await becomes(next, "node-2", { role: "leader" });
   await openAuthor(next);
   assert.equal(await author(next).getByLabel("Title").inputValue(), "谁能当选？");
   await author(next).getByRole("button", { name: "Try it", disabled: false }).waitFor();
