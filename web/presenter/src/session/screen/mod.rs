@@ -40,7 +40,7 @@ pub struct Screen {
     pub(crate) is_figure: bool,
     /// Whether the card shows a task of a lesson.
     pub(crate) is_task: bool,
-    /// Whether several running servers act as leaders.
+    /// Whether several servers take themselves for the leader.
     pub(crate) has_several_leaders: bool,
 }
 

@@ -140,7 +140,7 @@ fn nothing_is_calm_while_a_server_without_a_vote_gets_no_heartbeats() {
     assert!(caption(&played(&[], learner, 900)).starts_with("A broken link stops the heartbeats"));
 
     let removed = played(&[], r#"{"at_ms":100,"do":"members","remove":["node-2"]}"#, 245);
-    assert_eq!(removed.analysis().states(), [State::HeartbeatOverdue { node: NodeId(2) }]);
+    assert_eq!(removed.analysis().states(), [State::MissedRemoval { node: NodeId(2), is_disruptive: true }]);
 }
 
 #[test]

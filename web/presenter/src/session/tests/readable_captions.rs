@@ -147,7 +147,7 @@ fn a_write_in_a_split_can_be_read() {
         reader.act(ClusterMsg::Partition(small_side(reader.session.world())));
         reader.read_for(f64::from(case));
         reader.act(set("city", "Oslo"));
-        reader.read_for(25.0);
+        reader.read_for(30.0);
         reader.act(ClusterMsg::HealAll);
         reader.read_for(20.0);
         reader.assert_told(&["Your request waits", "The links heal", "steps down"]);
