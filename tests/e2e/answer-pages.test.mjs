@@ -81,7 +81,7 @@ pageTest("Share links to the answer's page, but an embed code and a saved file k
   };
   await openPage("index.html?from=chat#faq=split-brain");
   assert.equal(await shared(), `${url}questions/split-brain.html`);
-  assert.match(await page.getByRole("textbox", { name: "Embed code" }).inputValue(), /#faq=split-brain&amp;embed=/);
+  assert.match(await page.getByRole("textbox", { name: "Embed code" }).inputValue(), /#faq=split-brain&amp;t=\d+&amp;embed=/);
 
   // A saved file may be on a host too.
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Save as one file" }).click()]);

@@ -98,6 +98,8 @@ pub fn Slider(
     };
     let press_pointer = move |_| {
         is_moved_by_key.set_value(false);
+        // Otherwise it would make a change in the middle of the drag.
+        pause.set_value(None);
         finish();
     };
     view! {

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use mini_raft_core::kv::Outcome;
 use mini_raft_core::raft::{AppendOutcome, Body, Fact, Index, NodeId};
 use mini_raft_core::sim::event::ClientAnswer;
 use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload};
@@ -71,7 +72,7 @@ pub struct SentMessage {
     /// Whether it is a heartbeat, or a reply that reports success. If there are too many messages, these are left out
     /// first.
     pub is_minor: bool,
-    /// Whether it says yes or no. `None` if it is not an answer.
+    /// Whether it says yes or no. `None` if it is not an answer, or says neither.
     pub says_yes: Option<bool>,
 }
 
@@ -308,7 +309,7 @@ fn says_yes(payload: &NetworkPayload) -> Option<bool> {
     let message = match payload {
         NetworkPayload::Peer(message) => message,
         NetworkPayload::Request { .. } => return None,
-        NetworkPayload::Reply { answer, .. } => return Some(matches!(answer, ClientAnswer::Done { .. })),
+        NetworkPayload::Reply { answer, .. } => return says_yes_to_client(answer),
     };
     match &message.body {
         Body::RequestVoteReply(reply) | Body::PreVoteReply(reply) => Some(reply.vote_granted),
@@ -316,6 +317,19 @@ fn says_yes(payload: &NetworkPayload) -> Option<bool> {
         Body::InstallSnapshotReply(reply) => Some(reply.match_index > Index::ZERO || reply.next_offset > 0),
         Body::ReadIndexReply(reply) => Some(reply.read_index.is_some()),
         _ => None,
+    }
+}
+
+fn says_yes_to_client(answer: &ClientAnswer) -> Option<bool> {
+    match answer {
+        // These do not say whether the request has had an effect.
+        ClientAnswer::Unknown | ClientAnswer::Done { outcome: Outcome::Stale | Outcome::Expired(_), .. } => {
+            None
+        }
+        ClientAnswer::Done { outcome, .. } => {
+            Some(matches!(outcome, Outcome::Done | Outcome::Value(_) | Outcome::Swapped(true)))
+        }
+        ClientAnswer::NotLeader { .. } => Some(false),
     }
 }
 

@@ -68,6 +68,8 @@ impl SettingsView {
             Err(refused) => {
                 let works_without_script = with_settings(&without_script(&scenario), typed).is_ok();
                 *self = SettingsView { works_without_script, ..refused };
+                // The form takes these settings back, and its usual button must keep the steps.
+                self.typed.drops_script = false;
                 return;
             }
         };
