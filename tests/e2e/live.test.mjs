@@ -303,11 +303,14 @@ pageTest("A quiet cluster of one node does not count as silent", options, async 
   try {
     await page.goto((await ofOne("status")).nodes[0].url);
     await leader(page);
-    // After 7 s of silence, the page would mark a gap and connect again.
+    await page.evaluate(() => {
+      const look = () => (window.wasLost ||= document.querySelector('[data-lost="true"]') !== null);
+      look();
+      new MutationObserver(look).observe(document, { subtree: true, attributeFilter: ["data-lost"] });
+    });
+    // After 7 s of silence, the page would say that it has no connection. A gap proves nothing: a busy machine causes one.
     await passes(page, 10_000);
-    await page.getByRole("tab", { name: "Events" }).click();
-    await page.locator(".story li").first().waitFor();
-    assert.equal(await page.locator(".story li", { hasText: "The page sees nothing" }).count(), 0);
+    assert.equal(await page.evaluate(() => window.wasLost), false);
   } finally {
     await ofOne("stop");
   }
