@@ -203,7 +203,9 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
             // Translators: "app" is the name of a client, and stays as it is.
             tr!("“app” sent {change}, but it was never confirmed.", change = change(op))
         }
-        State::MissedRemoval { node, is_disruptive: true } if may_cite_rule => {
+        State::MissedRemoval { node, is_disruptive: true }
+            if may_cite_rule && !world.setup().config.check_quorum =>
+        {
             tr!(
                 "{node} does not know of its removal, so its elections depose leaders. A crash or CheckQuorum ends this."
             )

@@ -169,7 +169,7 @@ fn RuleCheckbox(rule: RuleText, typed: RwSignal<TypedSettings>) -> impl IntoView
     };
     view! {
         <label title=section>
-            <input type="checkbox" autocomplete="off" prop:checked=move || is_kept() && !is_off() disabled=is_off on:change=change/>
+            <input type="checkbox" autocomplete="off" prop:checked=move || is_kept() && !is_off() disabled=move || is_kept() && is_off() on:change=change/>
             <span>{about} " " <small>{move || missing.get().map(|switch| format!("Off without {switch}."))}</small></span>
         </label>
     }

@@ -1,6 +1,7 @@
 //! The pictures around the servers: sides, clients and badges, and the parts of a saved picture.
 
 use leptos::prelude::*;
+use mini_raft_presenter::panels::caption::view::without_play_hint;
 use mini_raft_presenter::panels::stage::figure::{Figure, Picture};
 use mini_raft_presenter::panels::stage::slide::{PICTURE_WIDTH, SlidePart, slide_caption, slide_logs};
 
@@ -18,7 +19,7 @@ pub(super) fn Pictures(pictures: Signal<Vec<Picture>>) -> impl IntoView {
 #[component]
 pub fn BelowSavedStage() -> impl IntoView {
     let shared = use_shared();
-    let caption = slide_caption(&browser::words_of_stage());
+    let caption = slide_caption(&without_play_hint(&browser::words_of_stage()));
     let logs = use_run()
         .view(Refresh::Event, move |session| slide_logs(session, PICTURE_WIDTH, &shared.what_if.read().safe));
     view! { {slide_part(caption)} {move || slide_part(logs.get())} }

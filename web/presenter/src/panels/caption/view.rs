@@ -47,12 +47,21 @@ pub fn caption_view(line: &Line, announcement: &'static str, session: &PageSessi
     }
     let sentence = line.statement.sentence(world);
     if waits_for_play(line, session) {
-        let with_hint = sentences([&sentence, t!("The run is paused: press play.")]);
+        let with_hint = sentences([&sentence, play_hint()]);
         if with_hint.chars().count() <= CHARS_MAX {
             return caption_with(with_hint, announcement, world);
         }
     }
     caption_with(sentence, announcement, world)
+}
+
+fn play_hint() -> &'static str {
+    t!("The run is paused: press play.")
+}
+
+/// Returns the words of a caption for a saved picture, which has no button to press.
+pub fn without_play_hint(words: &str) -> String {
+    words.replace(play_hint(), "").trim_end().to_owned()
 }
 
 /// Whether the user has just done something whose effect cannot show, because the run is paused. In the laboratory, faults

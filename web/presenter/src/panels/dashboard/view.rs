@@ -65,7 +65,7 @@ pub fn health_words(health: Health) -> (&'static str, &'static str, String) {
         Health::SeveralLeaders => ("degraded", "Degraded", "more than one server acts as the leader"),
         Health::Disrupted(node) => {
             let about = format!(
-                "{node} does not know of its removal, so its elections depose leaders: crash it, or turn on CheckQuorum"
+                "{node} does not know of its removal, so its elections depose leaders: crash it to end this"
             );
             return ("degraded", "Disrupted", about);
         }

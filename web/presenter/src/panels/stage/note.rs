@@ -19,7 +19,7 @@ pub struct Report {
 /// Why a report matters, from the least to the most.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Rank {
-    /// The card of a lesson is about somebody else, or the stage says it all.
+    /// The card of a lesson is about somebody else.
     #[default]
     Aside,
     Group,
@@ -85,7 +85,7 @@ pub fn note(scene: &Scene, mut room: f64) -> Vec<Report> {
 }
 
 /// Returns all reports, the most important first.
-pub fn reports(scene: &Scene) -> Vec<Report> {
+pub(super) fn reports(scene: &Scene) -> Vec<Report> {
     let mut all: Vec<Report> = scene.faces.iter().filter_map(|face| face.report.clone()).collect();
     // The clients without a corner share one report, except those that stand out.
     let mut shared: Option<Report> = None;
@@ -107,12 +107,6 @@ pub fn reports(scene: &Scene) -> Vec<Report> {
     }
     if scene.lacks_voting_rule {
         all.push(Report::new(Rank::Group, tr!("The voting rule is off: voters do not compare logs.")));
-    }
-    // A saved picture has no bars, so it needs their words.
-    if let Some(lease) = &scene.lease
-        && !lease.bars.is_empty()
-    {
-        all.push(Report { rank: Rank::Aside, sentences: lease.sentences.clone() });
     }
     sort_by_key(&mut all, |report| std::cmp::Reverse(report.rank));
     all.dedup();

@@ -9,6 +9,7 @@ use super::visitor::leader;
 use super::*;
 use crate::analysis::data::{Repeat, repeat, skipped_indexes};
 use crate::msg::{BranchMsg, Comparison, PageView, ShareMsg, TypedSettings, is_you};
+use crate::panels::caption::view::without_play_hint;
 use crate::panels::compare::view::compare_view;
 use crate::panels::dashboard::view::{health_words, shown_overview};
 use crate::panels::inspector::view::inspector_view;
@@ -107,6 +108,13 @@ fn an_action_in_the_paused_run_of_a_link_says_that_it_waits_for_play() {
 }
 
 #[test]
+fn a_saved_picture_does_not_ask_to_press_play() {
+    for words in ["node-0 crashes. The run is paused: press play.", "node-0 crashes."] {
+        assert_eq!(without_play_hint(words), "node-0 crashes.");
+    }
+}
+
+#[test]
 fn a_request_that_arrives_after_a_later_one_is_marked_as_skipped() {
     for (later_writes, takes_snapshot) in [(0, false), (1, false), (30, false), (0, true), (2, true)] {
         let mut session = reader_at(2_400).session;
@@ -142,8 +150,8 @@ fn a_request_that_arrives_after_a_later_one_is_marked_as_skipped() {
     }
 }
 
-/// Returns the laboratory a second after node-3 was removed, with these settings turned on.
-fn after_removal(switches: &[&str]) -> Reader {
+/// Returns the laboratory a second after node-3 was removed, with these settings turned on and these rules left out.
+fn after_removal(switches: &[&str], without: &[&str]) -> Reader {
     let mut session = after(0.0);
     session.switch_view(PageView::Laboratory);
     let mut typed: TypedSettings = session.settings.typed.clone();
@@ -152,6 +160,7 @@ fn after_removal(switches: &[&str]) -> Reader {
             "true".clone_into(value);
         }
     }
+    typed.without.extend(without.iter().map(|rule| (*rule).to_owned()));
     session.update(Msg::ApplySettings(typed));
     session.update(PlaybackMsg::RunTo { at_us: 2_000_000 });
     let node = if leader(&session) == 3 { 4 } else { 3 };
@@ -164,7 +173,7 @@ fn after_removal(switches: &[&str]) -> Reader {
 
 #[test]
 fn caption_inspector_and_dashboard_tell_of_a_server_that_has_missed_its_removal() {
-    let mut reader = after_removal(&[]);
+    let mut reader = after_removal(&[], &[]);
     while reader.session.now() < Micros::from_millis(7_000) {
         reader.read_for(0.5);
         assert_ne!(health_words(shown_overview(&reader.session).health).1, "Healthy");
@@ -182,13 +191,23 @@ fn caption_inspector_and_dashboard_tell_of_a_server_that_has_missed_its_removal(
 #[test]
 fn with_check_quorum_or_pre_vote_such_a_server_deposes_nobody() {
     for switch in ["CheckQuorum", "PreVote"] {
-        let mut reader = after_removal(&[switch]);
+        let mut reader = after_removal(&[switch], &[]);
         reader.read_for(60.0);
         assert_eq!(health_words(shown_overview(&reader.session).health).1, "Healthy", "{switch}");
         reader.assert_told(&["asks for votes in vain"]);
         reader.assert_never("depose");
         reader.assert_never("steps down");
     }
+}
+
+#[test]
+fn check_quorum_is_not_advised_while_it_is_on() {
+    let mut reader = after_removal(&["CheckQuorum"], &["votes-withheld"]);
+    reader.read_for(60.0);
+    reader.assert_told(&["its elections depose leaders"]);
+    reader.assert_never("CheckQuorum ends this");
+    let inspector = format!("{:?}", inspector_view(&reader.session, reader.session.screen().parts));
+    assert!(inspector.contains("depose leaders") && !inspector.contains("With CheckQuorum"), "{inspector}");
 }
 
 #[test]

@@ -53,10 +53,15 @@ pub(super) fn why_unaware_of_removal(world: &World, server: NodeId) -> Why {
          asks for votes whenever its timer runs out, and cannot win."
     )];
     if deposes_leaders(world, server) {
-        sentences.push(tr!(
-            "Its higher terms depose the leaders. To end this, crash it. With CheckQuorum, servers that hear from a \
-             leader would ignore it."
-        ));
+        // CheckQuorum may be on already, without the rule that makes the others ignore such a server.
+        sentences.push(if world.setup().config.check_quorum {
+            tr!("{node} does not know of its removal, so its elections depose leaders.", node = server)
+        } else {
+            tr!(
+                "Its higher terms depose the leaders. To end this, crash it. With CheckQuorum, servers that hear from a \
+                 leader would ignore it."
+            )
+        });
     }
     why(tr!("Why does {server} hear from no leader?"), text::sentences(sentences))
 }
