@@ -21,7 +21,7 @@ const BEFORE: u64 = 3;
 const KEYS_MAX: usize = 12;
 /// How far the other branch is simulated beyond its end, for each update of the view. If the present is even later, both
 /// branches are shown at that limit.
-const RUN_ON_MAX: Micros = Micros::from_millis(30_000);
+const RUN_ON_MAX: Micros = Micros::from_millis(10_000);
 /// The names of a run without a rule, and of the same steps with it.
 const RULES: [&str; 2] = ["Without the rule", "With the rule"];
 
