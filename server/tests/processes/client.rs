@@ -128,6 +128,7 @@ async fn a_write_is_a_post_and_falls_back_only_for_the_attempt_that_gets_405() {
     assert_eq!(what, ["POST", "PUT", "POST", "POST", "DELETE"]);
     let has = |at: usize, name: &str, value: &str| asked[at].headers.contains(&(name.into(), value.into()));
     assert!(has(0, "raft-write", "put") && has(3, "raft-write", "delete"));
+    assert!(has(3, "content-length", "6") && has(4, "content-length", "0"));
     assert!(has(1, "if-none-match", "*") && has(1, "content-length", "1"));
     assert!(asked[0].key.is_some() && asked[0].key == asked[1].key && asked[3].key == asked[4].key);
 }

@@ -17,7 +17,7 @@ use http_body_util::Full;
 use mini_raft_protocol::NodeId;
 
 use super::problem::Problem;
-use super::proxied::HiddenAttempts;
+use super::proxied::{HiddenAttempts, repeatable_post};
 use super::request::read_body;
 use super::{App, cross_site};
 use crate::client::{NOBODY_THERE, innermost, is_refused};
@@ -56,10 +56,14 @@ pub(super) async fn layer(State(app): State<App>, request: Request, next: Next) 
 
 /// Serves a request on this node. If that answers with a redirect to the leader, forwards the request there instead,
 /// unless the client has asked for the redirect.
-pub(super) async fn serve<F>(app: &App, request: Request, here: impl FnOnce(Request) -> F) -> Response
+pub(super) async fn serve<F>(app: &App, mut request: Request, here: impl FnOnce(Request) -> F) -> Response
 where
     F: Future<Output = Response>,
 {
+    // The leader gets no `Origin`, so the method must tell it.
+    if let Some(method) = repeatable_post(&request) {
+        *request.method_mut() = method;
+    }
     let hidden_attempts = HiddenAttempts::of(&request);
     let answer = if is_forwarded(app, &request) {
         serve_or_forward(app, request, here).await

@@ -15,7 +15,7 @@ use super::idempotency;
 use super::list_body;
 use super::problem::Problem;
 use super::request::{self, ForwardOnly, options_of, read_body, refuse_range, without_body};
-use crate::client::RAFT_WRITE;
+use crate::client::{DELETE_BODY, RAFT_WRITE};
 use crate::node::{CompletedRead, Consistency, NodeFailure, Query, ReadResult};
 use crate::platform::spawn_blocking;
 use crate::store::command::{KEY_MAX, VALUE_MAX};
@@ -94,7 +94,14 @@ pub(super) async fn delete(State(app): State<App>, request: Request) -> Result<R
     options_of::<ForwardOnly>(&head.uri)?;
     let condition = condition_of(&head.headers)?;
     refuse_range(&head.headers)?;
-    without_body(body).await?;
+    if !head.headers.contains_key(RAFT_WRITE) {
+        without_body(body).await?;
+    } else if !read_body(body, DELETE_BODY.len())
+        .await
+        .is_ok_and(|body| body.is_empty() || body == DELETE_BODY)
+    {
+        return Err(Problem::bad_request("this request takes only the word delete as its body, or none"));
+    }
     let request = idempotency::key_of(&head.headers)?.map(str::to_owned);
     write(&app, &head, Encoded::of(request, StoreOp::Delete { key: &key, condition })).await
 }

@@ -4,12 +4,34 @@
 //! refuses it. The client sees only that refusal, and then the next leader commits the first attempt. A node cannot tell
 //! a first attempt from a later one, so it says `not_applied` only where every attempt gets the same answer.
 //!
-//! A client that needs certain refusals sends its write as `POST`.
+//! A client that needs certain refusals sends its write as `POST`. Some of those can be repeated too, and are
+//! treated like `PUT` and `DELETE`.
 
-use axum::http::{Method, Request, StatusCode};
+use axum::body::HttpBody;
+use axum::http::{HeaderValue, Method, Request, StatusCode, header};
 use axum::response::Response;
 
 use super::{idempotency, problem};
+use crate::client::RAFT_WRITE;
+
+/// The `PUT` or `DELETE` for which a `POST` stands, if it may have been repeated although HTTP forbids that.
+///
+/// A browser repeats any request when a reused connection closes without an answer, and sends `Origin` with every `POST`.
+/// Proxies written in Go repeat a request that has an `Idempotency-Key` and no body.
+pub(super) fn repeatable_post<B: HttpBody>(request: &Request<B>) -> Option<Method> {
+    if request.method() != Method::POST {
+        return None;
+    }
+    let headers = request.headers();
+    let method = match headers.get(RAFT_WRITE).map(HeaderValue::as_bytes) {
+        Some(b"put") => Method::PUT,
+        Some(b"delete") => Method::DELETE,
+        _ => return None,
+    };
+    let is_repeatable = headers.contains_key(header::ORIGIN)
+        || (request.body().is_end_stream() && headers.contains_key("idempotency-key"));
+    is_repeatable.then_some(method)
+}
 
 /// Whether a request may have had attempts of which its client does not know.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,9 +44,9 @@ pub(super) enum HiddenAttempts {
 }
 
 impl HiddenAttempts {
-    pub(super) fn of<B>(request: &Request<B>) -> HiddenAttempts {
+    pub(super) fn of<B: HttpBody>(request: &Request<B>) -> HiddenAttempts {
         // A proxy must not repeat a POST (RFC 9110, 9.2.2).
-        if ![Method::PUT, Method::DELETE].contains(request.method()) {
+        if ![Method::PUT, Method::DELETE].contains(request.method()) && repeatable_post(request).is_none() {
             return HiddenAttempts::Impossible;
         }
         match idempotency::key_of(request.headers()) {

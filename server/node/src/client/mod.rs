@@ -41,8 +41,8 @@ pub use http::{Http, Reply};
 pub(crate) use http::{NOBODY_THERE, NODE_URL, connections, innermost, is_refused};
 pub(crate) use problem::WAITS_TO_JOIN;
 pub use problem::{ReportedEffect, ReportedProblem};
-pub(crate) use request::RAFT_WRITE;
 pub use request::{ApiRequest, Repeat};
+pub(crate) use request::{DELETE_BODY, RAFT_WRITE};
 pub use retry::{CallFailure, REPEAT_SPAN};
 pub use status::{
     LoadingPhase, NodeStatus, ReportedCounters, ReportedCuts, ReportedLoading, ReportedPeer,

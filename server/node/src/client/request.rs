@@ -12,6 +12,8 @@ const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'
 
 /// The header that says which write a `POST` to a key stands for: `put` or `delete`.
 pub(crate) const RAFT_WRITE: &str = "raft-write";
+/// The body of a `POST` that deletes. Some proxies repeat a request that has an idempotency key and no body.
+pub(crate) const DELETE_BODY: &str = "delete";
 
 /// A request that any node of the cluster may receive.
 #[derive(Clone, Debug)]
@@ -69,8 +71,11 @@ impl ApiRequest {
     /// Turns a `PUT` or a `DELETE` of a key into the same write as a `POST`. No proxy may repeat that, so a node can
     /// say for certain that it has refused it.
     pub fn posted(self) -> ApiRequest {
-        let write = if self.method == Method::DELETE { "delete" } else { "put" };
-        ApiRequest { method: Method::POST, ..self }.with(RAFT_WRITE, write)
+        if self.method == Method::DELETE {
+            ApiRequest { method: Method::POST, body: DELETE_BODY.into(), ..self }.with(RAFT_WRITE, "delete")
+        } else {
+            ApiRequest { method: Method::POST, ..self }.with(RAFT_WRITE, "put")
+        }
     }
 
     /// The `PUT` or `DELETE` from which [`posted`](Self::posted) has made this request; `None` for any other request.
@@ -78,8 +83,11 @@ impl ApiRequest {
         let at = self.headers.iter().position(|(name, _)| *name == RAFT_WRITE)?;
         let mut request = self.clone();
         let (_, write) = request.headers.remove(at);
-        request.method = if write == "delete" { Method::DELETE } else { Method::PUT };
-        Some(request)
+        Some(if write == "delete" {
+            ApiRequest { method: Method::DELETE, body: Bytes::new(), ..request }
+        } else {
+            ApiRequest { method: Method::PUT, ..request }
+        })
     }
 
     /// Whether the request is about keys. Every result of such a request names a log entry in the header `Raft-Index`.

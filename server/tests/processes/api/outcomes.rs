@@ -98,3 +98,28 @@ fn a_failed_transfer_is_unknown_once_the_successor_was_told_to_take_over() {
     let not_told = test.run(&["transfer", &successor, "--timeout", "60"]);
     assert_eq!(code(&not_told), 3, "{not_told:?}");
 }
+
+#[test]
+fn a_post_that_a_browser_or_a_proxy_can_repeat_is_refused_like_a_put() {
+    let test = TestCluster::start(3, &[STEADY]);
+    test.put("lock", "mine");
+    test.leader();
+    let of_page = |id: &str, write: ApiRequest| write.posted().with("origin", test.url(id).as_str());
+    let create = put_once("lock", "mine").with("if-none-match", "*");
+    for id in test.ids() {
+        assert_outcome(&test.ask(&id, &of_page(&id, create.clone())), 412, "unknown");
+        assert_outcome(&test.ask(&id, &of_page(&id, delete_once("none"))), 404, "unknown");
+        let keyed = create.clone().with("idempotency-key", "create");
+        assert_outcome(&test.ask(&id, &of_page(&id, keyed)), 412, "not_applied");
+        let relayed = ApiRequest { path: "/v1/cluster/node-0/kv/lock".to_owned(), ..create.clone() };
+        assert_outcome(&test.ask(&id, &of_page(&id, relayed)), 412, "unknown");
+    }
+
+    test.kill_together(&["node-1", "node-2"]);
+    test.until("node-0", "the loss of the leader", |status| status.leader.is_none());
+    assert_outcome(&test.ask("node-0", &of_page("node-0", put_once("k", "v"))), 503, "unknown");
+    let delete = delete_once("k").with("idempotency-key", "delete").posted();
+    assert_outcome(&test.ask("node-0", &delete), 503, "not_applied");
+    assert_outcome(&test.ask("node-0", &ApiRequest { body: "".into(), ..delete.clone() }), 503, "unknown");
+    assert_outcome(&test.ask("node-0", &ApiRequest { body: "value".into(), ..delete }), 400, "not_applied");
+}

@@ -121,15 +121,19 @@ impl Call {
         }
     }
 
-    /// Sends a `PUT` or `DELETE` as a `POST`. No proxy repeats that, so a refusal proves that nothing was written.
+    /// Sends a `PUT` or `DELETE` as a `POST`. No proxy repeats that, but the browser may. With an idempotency key, the
+    /// write is done only once, and a failed condition is certain.
     async fn write(&self, conditions: &[Header<'_>]) -> Option<HttpAnswer> {
         let method = self.request.method;
+        let key = format!("{:x}{:x}", js_sys::Math::random().to_bits(), js_sys::Math::random().to_bits());
         let mut headers = conditions.to_vec();
+        headers.push(("idempotency-key", key.as_str()));
         headers.push(("raft-write", if method == "PUT" { "put" } else { "delete" }));
         let answer = self.send("POST", &headers).await?;
         // During a rolling update, the leader may not know that form yet.
         if answer.status == METHOD_NOT_ALLOWED {
-            return self.send(method, conditions).await;
+            headers.retain(|(name, _)| *name != "raft-write");
+            return self.send(method, &headers).await;
         }
         Some(answer)
     }
