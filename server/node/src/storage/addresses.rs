@@ -17,7 +17,7 @@ use super::read_directory::read_checksummed;
 use super::state::{STATE, StateFile, write_json};
 use crate::store::AddressBook;
 
-const ADDRESSES: &str = "addresses.json";
+pub(super) const ADDRESSES: &str = "addresses.json";
 
 /// What a node knows about the addresses in its cluster. Each is `HOST:PORT`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -14,11 +14,14 @@ use std::path::{Path, PathBuf};
 use mini_raft_protocol::{Entry, EntryId, Persistent, Write, WriteId};
 
 use super::Storage;
+use super::addresses::{ADDRESSES, KnownAddresses};
+use super::contradiction::{CONTRADICTION, Contradiction};
 use super::error::{FileError, WriteError};
-use super::files::Files;
+use super::files::{Files, RealFiles};
+use super::identity::{IDENTITY, Lineage};
 use super::lock::Presence;
 use super::log_position::{LogTerms, Position, SnapshotName};
-use super::read_directory::{LOG, segment_name, segment_number};
+use super::read_directory::{LOG, read_checksummed, segment_name, segment_number};
 use super::record;
 use super::segment::{SECTOR, SegmentHeader};
 use super::snapshot::{self, SNAPSHOT};
@@ -36,12 +39,37 @@ pub(super) struct FileWatch {
     presence: Presence,
     /// The device and the inode number with which each segment was first seen.
     segment_ids: BTreeMap<u64, (u64, u64)>,
+    /// What was last saved in the files beside the log; `None` if there is no such file.
+    pub(super) addresses: Option<KnownAddresses>,
+    pub(super) lineage: Option<Lineage>,
+    pub(super) contradiction: Option<Contradiction>,
 }
 
 impl FileWatch {
-    pub(super) fn of(dir: &Path) -> Result<FileWatch, FileError> {
+    pub(super) fn of(dir: &Path, contradiction: Option<Contradiction>) -> Result<FileWatch, FileError> {
         let presence = Presence::of(dir).map_err(FileError::at(dir, "finding"))?;
-        Ok(FileWatch { root: dir.to_owned(), presence, segment_ids: BTreeMap::new() })
+        let files = RealFiles::at(dir);
+        Ok(FileWatch {
+            root: dir.to_owned(),
+            presence,
+            segment_ids: BTreeMap::new(),
+            addresses: read_checksummed(&files, ADDRESSES)?.ok(),
+            lineage: read_checksummed(&files, IDENTITY)?.ok(),
+            contradiction,
+        })
+    }
+
+    fn write_files_beside_log(&self, files: &dyn Files) -> Result<(), WriteError> {
+        if let Some(addresses) = &self.addresses {
+            addresses.write(files)?;
+        }
+        if let Some(lineage) = &self.lineage {
+            lineage.write(files)?;
+        }
+        if let Some(contradiction) = &self.contradiction {
+            contradiction.write(files)?;
+        }
+        Ok(())
     }
 
     /// Whether the directory itself is still this node's. If not, the node ends, and must not write there.
@@ -96,11 +124,17 @@ impl Storage {
                 names.push(segment_name(LOG, number));
             }
         }
-        if self.snapshot.is_some() && !watch.has_file(SNAPSHOT) {
-            names.push(SNAPSHOT.to_owned());
-        }
-        if !watch.has_file(STATE) {
-            names.push(STATE.to_owned());
+        let others = [
+            (SNAPSHOT, self.snapshot.is_some()),
+            (STATE, true),
+            (ADDRESSES, watch.addresses.is_some()),
+            (IDENTITY, watch.lineage.is_some()),
+            (CONTRADICTION, watch.contradiction.is_some()),
+        ];
+        for (name, is_needed) in others {
+            if is_needed && !watch.has_file(name) {
+                names.push(name.to_owned());
+            }
         }
         if watch.has_directory() {
             self.missing = names.first().map(|name| watch.root.join(name));
@@ -150,6 +184,9 @@ impl Storage {
         sync_dir(files, "")?;
         // An earlier attempt may have left segments.
         remove_segments(files, |number| number > self.wal.last_segment())?;
+        if let Some(watch) = &self.watch {
+            watch.write_files_beside_log(files)?;
+        }
 
         let mut name = None;
         if let Some(snapshot) = &state.snapshot {

@@ -40,7 +40,7 @@
 //! gives them up ([`Storage::give_up_fallback`]). The next snapshot makes a new fallback.
 //!
 //! # Deleted files
-//! A running node notices that a segment, `snapshot.json` or `state.json` is gone, and saves its state again from memory
+//! A running node notices that a file which a start needs is gone, and saves its state again from memory
 //! (`missing.rs`).
 //!
 //! # How a torn record is told from damage
@@ -209,7 +209,7 @@ impl Storage {
         };
         let (mut storage, recovered) = Storage::open_in(files, identity, options)?;
         storage._lock = Some(lock);
-        storage.watch = Some(FileWatch::of(dir)?);
+        storage.watch = Some(FileWatch::of(dir, recovered.contradiction)?);
         storage.look_for_missing_file();
         Ok((storage, recovered))
     }
@@ -432,17 +432,29 @@ impl Storage {
 
     /// Records the addresses of the nodes, durably, for [`Remembered::read`].
     pub fn save_addresses(&mut self, addresses: &KnownAddresses) -> Result<(), WriteError> {
-        self.unless_failed(|storage| addresses.write(&*storage.files))
+        self.unless_failed(|storage| addresses.write(&*storage.files))?;
+        if let Some(watch) = &mut self.watch {
+            watch.addresses = Some(addresses.clone());
+        }
+        Ok(())
     }
 
     /// Records the identity of the cluster, durably, for [`Remembered::read`].
     pub fn save_lineage(&mut self, lineage: &Lineage) -> Result<(), WriteError> {
-        self.unless_failed(|storage| lineage.write(&*storage.files))
+        self.unless_failed(|storage| lineage.write(&*storage.files))?;
+        if let Some(watch) = &mut self.watch {
+            watch.lineage = Some(lineage.clone());
+        }
+        Ok(())
     }
 
     /// Records, durably, that a leader contradicted committed entries. Every later start finds the record.
     pub fn record_contradiction(&mut self, contradiction: Contradiction) -> Result<(), WriteError> {
-        self.unless_failed(|storage| contradiction.write(&*storage.files))
+        self.unless_failed(|storage| contradiction.write(&*storage.files))?;
+        if let Some(watch) = &mut self.watch {
+            watch.contradiction = Some(contradiction);
+        }
+        Ok(())
     }
 
     fn unless_failed<T>(

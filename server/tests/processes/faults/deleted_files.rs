@@ -51,3 +51,34 @@ fn a_node_that_is_stopped_right_after_the_deletion_saves_its_data_first() {
     test.spawn("node-0");
     assert_eq!(test.get("city").as_deref(), Some("Oslo"));
 }
+
+#[test]
+fn the_addresses_and_the_identity_are_saved_again() {
+    let test = TestCluster::start(3, &[]);
+    test.put("city", "Oslo");
+    let path = |name: &str| test.data("node-0").join(name);
+    let identity = || {
+        let file: serde_json::Value = serde_json::from_slice(&fs::read(path("identity.json")).ok()?).ok()?;
+        file["identity"].as_str().map(str::to_owned)
+    };
+    until("a saved identity", || identity().is_some());
+    let saved = identity();
+    let usual = test.node_command("node-0", &[]);
+    let mut without_peers: Vec<&str> = usual.get_args().map(|arg| arg.to_str().expect("text")).collect();
+    let at = without_peers.iter().position(|arg| *arg == "--peers").expect("the flag");
+    without_peers.drain(at..at + 2);
+    // After each restart, the node has only read the files, and not written them.
+    for names in
+        [&["addresses.json", "identity.json", "state.json"][..], &["addresses.json"], &["identity.json"]]
+    {
+        for name in names {
+            fs::remove_file(path(name)).expect("the file is there");
+        }
+        until("the files", || names.iter().all(|name| path(name).exists()));
+        assert_eq!(identity(), saved);
+        test.signal("node-0", Signal::TERM);
+        until("the end of the node", || !test.runs("node-0"));
+        test.spawn_command("node-0", &mut test.command(&without_peers));
+        test.until("node-0", "a leader", |status| status.leader.is_some() && status.peers.len() == 3);
+    }
+}
