@@ -11,8 +11,9 @@ use hyper::{Response, StatusCode};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::http::{Reply, innermost};
+use super::view::status_of;
 use super::wait::Wait;
-use super::{ApiRequest, CallFailure, ClusterClient, NodeStatus, NodeUrl, ReportedProblem};
+use super::{ApiRequest, CallFailure, ClusterClient, NodeUrl, ReportedProblem};
 use crate::backup::{BackupHead, Converter};
 
 /// Delay before a request that was refused for the moment is sent again.
@@ -50,7 +51,10 @@ impl ClusterClient {
     ) -> Result<BackupHead, BackupFailure> {
         let (node, mut body) = self.begin_backup().await?;
         let broken = |why: String| CallFailure::Unavailable(format!("the backup from {node} failed: {why}"));
-        let mut converter = Converter::new(self.identity_at(&node).await);
+        let identity = self.identity_at(&node).await;
+        let identity =
+            identity.map_err(|why| broken(format!("cannot learn the cluster's identity: {why}")))?;
+        let mut converter = Converter::new(identity);
         let awaited = || format!("waiting for the rest of the backup from {node}");
         loop {
             let next = pin!(timeout(self.timeout, body.frame()));
@@ -72,13 +76,18 @@ impl ClusterClient {
         Ok(head)
     }
 
-    /// The identity of this node's cluster, without its branch. `None` if it has none yet, or if the node sends no
-    /// status: a backup without an identity is better than no backup.
-    async fn identity_at(&self, node: &NodeUrl) -> Option<String> {
-        let request = ApiRequest::get("/v1/status".to_owned());
-        let reply = self.http.ask(node, &request, self.timeout).await.ok()?;
-        let status: NodeStatus = serde_json::from_slice(&reply.body).ok()?;
-        status.identity?.split('.').next().map(str::to_owned)
+    /// The identity of this node's cluster, without its branch; `None` if it has none yet. Asks until the timeout.
+    async fn identity_at(&self, node: &NodeUrl) -> Result<Option<String>, String> {
+        let began = Instant::now();
+        loop {
+            match status_of(&self.http, node, self.timeout.saturating_sub(began.elapsed())).await {
+                Ok(status) => {
+                    return Ok(status.identity.and_then(|whole| whole.split('.').next().map(str::to_owned)));
+                }
+                Err(why) if began.elapsed() + PAUSE >= self.timeout => return Err(why),
+                Err(_) => sleep(PAUSE).await,
+            }
+        }
     }
 
     /// Asks until a node begins to send a backup.

@@ -122,6 +122,7 @@ fn inspect_describes_a_whole_backup_and_fails_for_any_other_file() {
 fn failed_backup(answer: Act) -> Output {
     let hangs = matches!(answer, Act::Hang);
     let (url, leader) = fake(vec![ok(r#"{"items":[]}"#), answer]).block_on();
+    leader.is(r#"{"id":"node-0","role":"leader","term":3,"commit_index":9,"last_applied":9,"last_index":9}"#);
     let dir = tempfile::tempdir().expect("a directory");
     let file = dir.path().join("kv.backup");
     fs::write(&file, "mini-raft backup 1\nearlier").expect("a file");
