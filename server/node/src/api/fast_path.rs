@@ -66,6 +66,10 @@ pub(super) fn protected(mut answer: Response) -> Response {
     // Another site could embed a value as an image or a script. Over plain HTTP, browsers send no `Sec-Fetch-Site`, by
     // which `cross_site` would recognise such a request.
     headers.insert(RESOURCE_POLICY, HeaderValue::from_static("same-origin"));
+    // That header does not cover frames. The files of the page have their own policy for them.
+    if !headers.contains_key(header::CONTENT_SECURITY_POLICY) {
+        headers.insert(header::X_FRAME_OPTIONS, HeaderValue::from_static("DENY"));
+    }
     answer
 }
 

@@ -130,3 +130,13 @@ fn a_change_of_a_part_is_refused_and_changes_nothing() {
     }
     assert_eq!(test.get("a").as_deref(), Some("hello world"));
 }
+
+#[test]
+fn no_site_can_show_the_keys_in_a_frame() {
+    let test = TestCluster::start(1, &[]);
+    test.put("k", "v");
+    for path in ["/v1/kv", "/v1/kv/k", "/v1/kv/none", "/v1/status", "/v1/cluster/node-0/kv/k"] {
+        assert_eq!(header(&test.fetch("node-0", path), "x-frame-options"), "DENY", "{path}");
+    }
+    assert!(!test.fetch("node-0", "/").headers.contains_key("x-frame-options"));
+}
