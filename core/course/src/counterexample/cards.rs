@@ -13,35 +13,32 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use mini_raft_protocol::Rule;
 use mini_raft_protocol::time::Micros;
-use serde::Deserialize;
+use serde_json::Value;
 
 use super::{Aim, name};
 
-const CARDS: &str = include_str!("cards.json");
-
 /// One moment of a stored counterexample, in words.
-#[derive(Debug, Deserialize)]
+#[derive(Clone, Copy, Debug)]
 pub struct CardStep {
-    at_ms: f64,
+    /// The moment that it tells of: `at_ms` in the file.
+    pub at: Micros,
     /// What happens, and why it matters.
-    pub say: String,
-}
-
-impl CardStep {
-    /// Returns the moment that it tells of.
-    pub fn at(&self) -> Micros {
-        Micros::from_millis_f64(self.at_ms)
-    }
+    pub say: &'static str,
 }
 
 /// Returns the card of the [`stored`](super::stored()) counterexample of a rule.
-pub fn card(rule: Rule, aim: Aim) -> Option<&'static [CardStep]> {
-    static BY_NAME: LazyLock<BTreeMap<String, Vec<CardStep>>> =
-        LazyLock::new(|| serde_json::from_str(CARDS).expect("cards.json has no mistakes"));
-    BY_NAME.get(&name(&[rule], aim)).map(Vec::as_slice)
+pub fn card(rule: Rule, aim: Aim) -> Option<Vec<CardStep>> {
+    // Of each step, `build.rs` has left a list with the moment and the words.
+    static BY_NAME: LazyLock<Value> = LazyLock::new(|| {
+        serde_json::from_str(include_str!(concat!(env!("OUT_DIR"), "/cards.json"))).expect("it is JSON")
+    });
+    BY_NAME[name(&[rule], aim)].as_array()?.iter().map(read_step).collect()
+}
+
+fn read_step(step: &'static Value) -> Option<CardStep> {
+    Some(CardStep { at: Micros::from_millis_f64(step[0].as_f64()?), say: step[1].as_str()? })
 }

@@ -145,7 +145,8 @@ pub enum Control {
 /// Returns all headings, with the easy ones first.
 pub fn headings() -> &'static [Heading] {
     static FILE: LazyLock<File> = LazyLock::new(|| {
-        serde_json::from_str(include_str!("questions.json")).expect("questions.json has no mistakes")
+        serde_json::from_str(include_str!(concat!(env!("OUT_DIR"), "/questions.json")))
+            .expect("questions.json has no mistakes")
     });
     &FILE.headings
 }

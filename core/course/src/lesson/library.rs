@@ -10,7 +10,7 @@ use super::{Lesson, Sheet};
 pub struct BuiltinLesson {
     /// The file's name without `.json`: what links call it.
     pub stem: &'static str,
-    /// The whole file.
+    /// The whole file, without its indentation.
     pub json: &'static str,
 }
 
@@ -42,7 +42,7 @@ pub fn builtin(stem: &str) -> Option<&'static BuiltinLesson> {
 
 macro_rules! library {
     ($($stem:literal,)*) => {
-        &[$(BuiltinLesson { stem: $stem, json: include_str!(concat!("../../../../lessons/", $stem, ".json")) },)*]
+        &[$(BuiltinLesson { stem: $stem, json: include_str!(concat!(env!("OUT_DIR"), "/", $stem, ".json")) },)*]
     };
 }
 

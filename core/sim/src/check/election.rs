@@ -1,6 +1,6 @@
 //! Checks of election-safety, vote-once and term-monotonic.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use mini_raft_protocol::{Body, Fact, HardState, NodeId, RoleName, Term};
 
@@ -21,7 +21,7 @@ pub(super) struct Elections {
     leaders: BTreeMap<Term, NodeId>,
     votes: BTreeMap<(Term, NodeId), NodeId>,
     /// The further votes that were reported, by term, voter and candidate. One vote shows in several events.
-    reported: BTreeSet<(Term, NodeId, NodeId)>,
+    reported: Vec<(Term, NodeId, NodeId)>,
     terms: BTreeMap<NodeId, ServerTerms>,
 }
 
@@ -124,7 +124,8 @@ impl Elections {
     /// old terms.
     fn check_vote(&mut self, voter: NodeId, term: Term, candidate: NodeId, report: &mut EventViolations<'_>) {
         let first = *self.votes.entry((term, voter)).or_insert(candidate);
-        if first != candidate && self.reported.insert((term, voter, candidate)) {
+        if first != candidate && !self.reported.contains(&(term, voter, candidate)) {
+            self.reported.push((term, voter, candidate));
             // The order is not known: a candidate's own vote may show only when it wins.
             let [one, other] = if first == voter { [candidate, first] } else { [first, candidate] };
             let other = other_or("itself", voter, other);

@@ -1,13 +1,17 @@
+use std::collections::BTreeMap;
+
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::Event;
 use mini_raft_sim::judge::is_like;
 use mini_raft_sim::scenario::{Check, Scenario};
 use mini_raft_sim::scenario_reader;
-use serde_json::{Value, json};
+use serde::Deserialize;
+use serde_json::json;
 
 use super::*;
 use crate::counterexample::{Explanation, explain, kept, stored};
 
+const CARDS: &str = include_str!("../cards.json");
 /// A step's event is at most this much older than the step.
 const WINDOW: Micros = Micros::from_millis(1);
 /// A longer step pushes the last one out of a laptop's window.
@@ -123,7 +127,8 @@ fn every_stored_run_has_a_card_whose_steps_happen_in_it() {
             let Some(scenario) = stored(rule, aim) else { continue };
             let why = explain(&scenario, aim).unwrap_or_else(|| panic!("{} goes well", scenario.name));
             let claims = cards.remove(&scenario.name).unwrap_or_default();
-            assert_eq!(card(rule, aim).unwrap_or_default().len(), claims.len());
+            let shown = card(rule, aim).unwrap_or_default().into_iter().map(|step| (step.at, step.say));
+            assert!(shown.eq(claims.iter().map(|claim| (claim.at(), &*claim.say))), "{}", scenario.name);
             wrong.extend(
                 faults(&scenario, &why, &claims).iter().map(|fault| format!("{}: {fault}", scenario.name)),
             );
