@@ -25,7 +25,6 @@ mod look_back;
 mod message_log;
 pub mod navigation;
 pub mod odds;
-mod old_bookmarks;
 mod open;
 mod outbox;
 mod places;

@@ -177,22 +177,8 @@ impl<B: Browser> Navigation<B> {
 
     /// Shows the place of an entry. Returns `None` if its run is lost.
     fn go_to_entry(&self, id: &HistoryId, session: &mut PageSession) -> Option<LinkProgress> {
-        match session.player.places.place_of(&id.bookmark) {
-            Some(place) => self.go_to_place(&place, id.view?, session),
-            None => self.go_to_old_entry(id, session),
-        }
-    }
-
-    /// Shows an entry of an earlier version. Its bookmark is out of the storage meanwhile, in case it stops the page.
-    fn go_to_old_entry(&self, id: &HistoryId, session: &mut PageSession) -> Option<LinkProgress> {
-        let storage = self.browser.storage()?;
-        let text = storage.get(&id.bookmark)?;
-        storage.remove(&id.bookmark);
-        let (place, stored_view) = session.adopt_old_bookmark(&text)?;
-        let progress = self.go_to_place(&place, id.view.unwrap_or(stored_view), session)?;
-        // The entry of another view may share it.
-        storage.set(&id.bookmark, &text);
-        Some(progress)
+        let place = session.player.places.place_of(&id.bookmark)?;
+        self.go_to_place(&place, id.view?, session)
     }
 
     fn go_to_place(&self, place: &Place, view: PageView, session: &mut PageSession) -> Option<LinkProgress> {

@@ -119,7 +119,7 @@ fn next(case: &Case, run: &ActiveRun) -> (&'static str, Msg) {
 }
 
 fn steps(case: &Case) -> Vec<StepView> {
-    let mut steps = match case.card {
+    let mut steps = match &case.card {
         Some(card) => card.iter().map(written_step).collect(),
         None => measured_steps(&case.why),
     };
@@ -133,7 +133,7 @@ fn steps(case: &Case) -> Vec<StepView> {
 }
 
 fn written_step(written: &CardStep) -> StepView {
-    step(written.at(), translate(&written.say).to_owned())
+    step(written.at, translate(written.say).to_owned())
 }
 
 /// Nothing is known of why such a run goes wrong, so the card says only where it differs, and how it ends.

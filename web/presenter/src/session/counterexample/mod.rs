@@ -42,7 +42,7 @@ pub struct Case {
     /// How it goes wrong.
     pub why: Explanation,
     /// The steps that are written for it, if it is a stored run.
-    pub card: Option<&'static [CardStep]>,
+    pub card: Option<Vec<CardStep>>,
     scenario: Scenario,
     /// The value of `break` in the link to it: the name of the rule if it is the stored one, else the whole scenario.
     pub link: String,

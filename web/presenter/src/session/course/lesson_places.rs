@@ -105,10 +105,6 @@ impl Course {
         Some(run_of_lesson(&attempt, start, saved.clone()))
     }
 
-    pub(in crate::session) fn place_name_of(&self, lesson: &LessonBookmark) -> String {
-        place_name(lesson.unit, self.name(lesson.unit, lesson.own_file.as_deref()).as_deref())
-    }
-
     /// Makes the lesson of a bookmark the open one.
     fn enter_saved(&mut self, saved: &LessonBookmark, player: &mut Player) -> Option<()> {
         let own_file = saved.own_file.as_deref();

@@ -33,12 +33,12 @@ fn each_step_of_a_written_card_leads_to_its_moment_and_from_there_to_the_violati
     let mut session = session();
     for rule in Rule::ALL {
         open(&mut session, &[rule.name()], false);
-        let written = session.counterexample().and_then(|case| case.card).expect("it is written");
+        let written = session.counterexample().and_then(|case| case.card.clone()).expect("it is written");
         let steps = card(&session).steps;
         assert_eq!(steps.len(), written.len());
         for (step, written) in steps.into_iter().zip(written).rev() {
             session.update(step.show_msg);
-            assert_eq!((session.now(), &step.say), (written.at(), &written.say), "{rule}");
+            assert_eq!((session.now(), &*step.say), (written.at, written.say), "{rule}");
         }
         if !is_broken(&session) {
             press(&mut session, "See it break");

@@ -139,17 +139,6 @@ impl Tab {
         Tab::load(FakeBrowser { entries, ..browser })
     }
 
-    /// Reloads a tab in which an earlier version has stored these bookmarks, each for one entry, at the last of them.
-    pub(super) fn with_old_bookmarks(texts: &[&str]) -> Tab {
-        let mut browser = FakeBrowser { position: texts.len() - 1, ..FakeBrowser::default() };
-        for (number, text) in texts.iter().enumerate() {
-            let id = HistoryId { bookmark: format!("1700000000000-{number}"), view: None };
-            browser.storage.set(&id.bookmark, text);
-            browser.entries.push(HistoryEntry { id: Some(id), fragment: String::new(), document: 0 });
-        }
-        Tab::load(browser)
-    }
-
     fn load(browser: FakeBrowser) -> Tab {
         let mut session = PageSession::in_view(PageView::Play, SPEED_DEFAULT);
         session.course.sync(&browser.progress);

@@ -3,17 +3,15 @@
 
 use mini_raft_core::judge::Standing;
 use mini_raft_core::lesson::{Lesson, RightAnswer};
-use mini_raft_core::raft::NodeId;
 use mini_raft_core::scenario::{Scenario, builtin};
 use mini_raft_core::time::Micros;
 use mini_raft_course::parts::{Part, Parts};
 use serde_json::{Value, json};
 
-use super::fake_browser::Tab;
 use super::*;
 use crate::cluster_view::run_source::RunSource;
 use crate::links::fragment::split_language;
-use crate::msg::{BranchMsg, CourseMsg, Msg, PageView, Unit};
+use crate::msg::{CourseMsg, Msg, PageView, Unit};
 
 macro_rules! released {
     ($path:literal) => {
@@ -145,107 +143,6 @@ fn links_show_the_same_servers_at_the_same_moment() {
     assert_same_servers(released!("4b97220c/links.txt"), released!("4b97220c/states.json"));
     assert_same_servers(released!("5381b188/links.txt"), released!("5381b188/states.json"));
     assert_same_servers(released!("07cc78c8/links.txt"), released!("07cc78c8/states.json"));
-}
-
-/// In Play, a prepared run and a lecture, three servers were crashed, and two of the crashes undone.
-#[test]
-fn bookmarks_open_with_what_can_be_undone_and_redone() {
-    use BranchMsg::{Redo, Undo};
-    let mut bookmarks: Vec<&str> = released!("bacc30bc/bookmarks.jsonl").lines().collect();
-    bookmarks.push(bookmark_of_f18b11ec(0));
-    bookmarks.push(bookmark_of_12dad978(0));
-    assert_eq!(bookmarks.len(), 5);
-    for text in bookmarks {
-        let mut opened = restored(text);
-        let mut crashed = Vec::new();
-        for msg in [Redo, Redo, Undo, Undo, Undo] {
-            opened.update(msg);
-            let machines = opened.world().machines();
-            crashed.push(machines.iter().filter(|machine| machine.status() == Status::Crashed).count());
-        }
-        assert_eq!(crashed, [2, 3, 2, 1, 0]);
-    }
-}
-
-/// The teacher has made S1 the leader, has copied its entry to S2, and has crashed S1.
-#[test]
-fn a_bookmark_opens_with_its_lecture() {
-    let mut opened = restored(bookmark_of_12dad978(1));
-    assert!(opened.run().is_by_hand());
-    let lengths: Vec<u64> = opened.stage().nodes.iter().map(|node| node.last_index).collect();
-    assert_eq!(lengths, [2, 2, 1, 1, 1]);
-    assert_eq!(opened.world().machines()[0].status(), Status::Crashed);
-    opened.update(BranchMsg::Undo);
-    assert_eq!(opened.world().leader(), Some(NodeId(0)));
-}
-
-/// The student has crashed a server in the tasks of two lessons, and has turned back to the question.
-#[test]
-fn a_bookmark_opens_with_its_unfinished_tasks() {
-    assert_unfinished_tasks(bookmark_of_f18b11ec(1), [(1, 4), (0, 1)]);
-    assert_unfinished_tasks(bookmark_of_12dad978(3), [(2, 3), (1, 4)]);
-}
-
-/// Each task is the number of its lesson, and that of the crashed server.
-fn assert_unfinished_tasks(bookmark: &str, tasks: [(usize, usize); 2]) {
-    let mut opened = restored(bookmark);
-    assert_eq!(opened.page(), Some(Page::Question));
-    for mut session in [bookmarks::reloaded(&mut opened), opened] {
-        for (lesson, node) in tasks {
-            session.update(CourseMsg::Open(Unit::Lesson(lesson)));
-            go_to_task(&mut session);
-            assert_eq!(session.world().machines()[node].status(), Status::Crashed, "lesson {lesson}");
-        }
-    }
-}
-
-/// The student has left a question for the laboratory, and has crashed two servers there.
-#[test]
-fn a_bookmark_opens_with_the_changed_run_of_a_lesson() {
-    for bookmark in [bookmark_of_f18b11ec(2), bookmark_of_12dad978(2)] {
-        let mut opened = restored(bookmark);
-        opened.update(Msg::SwitchView(PageView::Learn));
-        assert_eq!(opened.page(), Some(Page::Question));
-        take(&mut opened, 0);
-        assert!(opened.world().machines()[1..3].iter().all(|machine| machine.status() == Status::Crashed));
-    }
-}
-
-#[test]
-fn an_old_bookmark_fills_an_empty_place_and_is_otherwise_a_copy() {
-    let lecture = bookmark_of_12dad978(1);
-    let mut tab = Tab::with_old_bookmarks(&[lecture, lecture]);
-    let saved = tab.session.run().moves().len();
-    tab.send(ClusterMsg::Crash(4));
-    tab.back();
-    assert_eq!(tab.session.run().moves().len(), saved);
-    tab.forward();
-    assert_eq!(
-        (tab.session.place(), tab.session.run().moves().len()),
-        (&crate::msg::Place::Lecture, saved + 1)
-    );
-}
-
-#[test]
-fn an_old_bookmark_keeps_its_view_and_one_without_a_view_opens_the_laboratory() {
-    let mut bookmark: Value = serde_json::from_str(bookmark_of_12dad978(1)).expect("JSON");
-    assert_eq!(restored(&bookmark.to_string()).view(), PageView::Play);
-    bookmark["Run"].as_object_mut().and_then(|run| run.remove("view")).expect("it has the view");
-    assert_eq!(restored(&bookmark.to_string()).view(), PageView::Laboratory);
-}
-
-fn bookmark_of_f18b11ec(position: usize) -> &'static str {
-    released!("f18b11ec/bookmarks.jsonl").lines().nth(position).expect("it has so many")
-}
-
-fn bookmark_of_12dad978(position: usize) -> &'static str {
-    released!("12dad978/bookmarks.jsonl").lines().nth(position).expect("it has so many")
-}
-
-fn restored(bookmark: &str) -> PageSession {
-    let session = Tab::with_old_bookmarks(&[bookmark]).session;
-    assert_ne!(session.notice().tone, Tone::Bad);
-    session
 }
 
 fn assert_same_servers(links: &str, states: &str) {
