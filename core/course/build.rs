@@ -1,6 +1,8 @@
 //! Writes the course's JSON files again as the program contains them: without their indentation, and the cards of
 //! *Break it* without the claims that only their test reads. Every visitor of the page downloads these files.
 
+#![expect(clippy::disallowed_macros, clippy::disallowed_methods, reason = "this runs only during the build")]
+
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
