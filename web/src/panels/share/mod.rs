@@ -74,7 +74,7 @@ fn Contents() -> impl IntoView {
             {(!is_file_first).then(|| view! { <OneFile is_primary=false/> })}
             <Show when=move || source.get() == RunSource::Simulation>
                 <div>
-                    <Embed share/>
+                    <Embed share screen=use_run().view(Refresh::Event, PageSession::link_to_embed)/>
                     <Files/>
                     <Lesson/>
                 </div>
@@ -190,10 +190,10 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
     }
 }
 
-/// The code of an `<iframe>` that shows what is on the screen, with checkboxes for its panels.
+/// The code of an `<iframe>` that shows what is on the screen, with checkboxes for its panels. `screen` is the fragment
+/// of the link.
 #[component]
-fn Embed(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
-    let screen = use_run().view(Refresh::Event, PageSession::link_to_embed);
+fn Embed(#[prop(into)] share: Signal<ShareView>, #[prop(into)] screen: Signal<String>) -> impl IntoView {
     let shows_logs = RwSignal::new(true);
     let shows_side_panel = RwSignal::new(false);
     let shows_top_bar = RwSignal::new(false);
