@@ -9,6 +9,8 @@ const LAPTOP = { viewport: { width: 1366, height: 650 } };
 const PHONE = { viewport: { width: 360, height: 640 }, hasTouch: true };
 /** Before the first message, which could lie over a link. */
 const IN_PLAY = { fragment: "#s=default&t=1000&view=play" };
+/** A quicker second tap on a power button belongs to a double tap, which acts once. */
+const BEYOND_DOUBLE_TAP_MS = 600;
 
 const LINKS = NODES.flatMap((one, position) => NODES.slice(position + 1).map((other) => [one, other]));
 /** The pairs of links that cross each other. */
@@ -108,6 +110,7 @@ for (const [device, options, press] of [["mouse", LAPTOP, slip], ["pen", LAPTOP,
         const step = { x: (server.x - centre.x) / distance, y: (server.y - centre.y) / distance };
         await press(page, moved(centre, step, radius - 2), moved(centre, step, radius + 6));
         await becomes(page, name, { role });
+        if (device === "finger" && action === "Crash") await page.waitForTimeout(BEYOND_DOUBLE_TAP_MS);
       }
     }
     assert.equal(await page.locator(".node-menu").count(), 0);

@@ -85,7 +85,7 @@ pageTest("Settings that a scenario cannot have offer a way on, and no rule is ti
   await page.locator('[data-node="node-3"]').waitFor({ state: "detached" });
 
   await page.getByText("All rules of Raft are kept").click();
-  const rule = page.getByRole("checkbox", { name: /^A server that hears from a leader ignores/ });
+  const rule = page.getByRole("checkbox", { name: /^A server that hears from a leader refuses/ });
   assert.ok(await rule.isChecked());
   await page.getByRole("checkbox", { name: /^CheckQuorum/ }).uncheck();
   assert.ok(!(await rule.isChecked()) && (await rule.isDisabled()));
