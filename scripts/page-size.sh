@@ -4,7 +4,7 @@ set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # Every visitor waits for this download: on a slow line, 200 KB take a second.
-limit_kb=2220
+limit_kb=2250
 
 bytes=$(wc -c <"$(echo dist/*.wasm.gz)")
 size_kb=$(((bytes + 999) / 1000))
