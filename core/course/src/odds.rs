@@ -253,7 +253,7 @@ mod tests {
             branches.act(&[Command::Chance { seed }], &mut events).expect("it can always be done");
             let mut seen = Future { seed, ..Future::default() };
             events.clear();
-            branches.timeline_mut().seek(now + SPAN, &mut events);
+            branches.seek(now + SPAN, &mut events);
             events.iter().for_each(|event| odds.record_outcome(event, now, &mut seen));
             let counted = odds.future(seed);
             assert_eq!(
@@ -262,7 +262,7 @@ mod tests {
             );
             assert!(seen.committed_after.is_some());
             assert_eq!(has_working_leader(branches.timeline().present().world()), ends_led(&odds, seed));
-            branches.timeline_mut().seek(now, &mut events);
+            branches.seek(now, &mut events);
         }
     }
 

@@ -8,6 +8,7 @@
 //! redo go action by action.
 
 mod history;
+mod moves;
 mod saved;
 #[cfg(test)]
 mod tests;
@@ -76,7 +77,7 @@ pub enum Place {
 ///
 /// As with [`Timeline`], the caller gets each event of the present branch once. When another branch becomes the present
 /// one, which [`Branches::current`] shows, the caller does not get its past events again: it has kept them, or calls
-/// [`Timeline::recall`].
+/// [`Branches::recall`].
 #[derive(Clone, Debug)]
 pub struct Branches {
     present: BranchState,
@@ -93,6 +94,7 @@ pub struct Branches {
 struct BranchState {
     branch: Branch,
     timeline: Timeline,
+    /// How the journal of `timeline` came about. Nothing changes one without the other.
     history: History,
 }
 
@@ -113,11 +115,6 @@ impl Branches {
     /// The run of the present branch.
     pub fn timeline(&self) -> &Timeline {
         &self.present.timeline
-    }
-
-    /// The run of the present branch, for moving in time. To carry out commands, call [`Branches::act`] instead.
-    pub fn timeline_mut(&mut self) -> &mut Timeline {
-        &mut self.present.timeline
     }
 
     /// The present branch.
@@ -152,7 +149,7 @@ impl Branches {
     #[doc(hidden)] // For the page only; not promised.
     pub fn draft(&self) -> Timeline {
         let run = self.timeline().present();
-        let steps = self.present.history().without_deeds_from(run.done());
+        let steps = self.present.history.without_deeds_from(run.done());
         let mut draft = self.timeline().clone();
         draft.rewrite(&steps, Moment::of(run), &mut Vec::new());
         draft
@@ -169,7 +166,7 @@ impl Branches {
         if !self.timeline().is_at_end() {
             self.fork(Origin::Did { from: self.current().id, deed });
         }
-        self.record(self.present.history(), action, draft);
+        self.record(self.present.history.clone(), action, draft);
     }
 
     /// Carries out commands at an earlier moment of a branch, even if the present has moved on. The deed begins a new
@@ -202,7 +199,7 @@ impl Branches {
         let mut before = Moment::of(past.present());
         past.try_act(commands, events)?;
         let history =
-            self.aside.iter().find(|other| other.branch.id == branch).unwrap_or(&self.present).history();
+            self.aside.iter().find(|other| other.branch.id == branch).unwrap_or(&self.present).history.clone();
         // The branch may have changed since, so that it no longer has that moment. Undo must not skip its next step.
         let place = before.steps().min(shared_start(&history.steps, &past.present().journal_steps()));
         let at = history.steps.get(place).map_or(before.at(), |next| next.at.min(before.at()));
@@ -223,7 +220,7 @@ impl Branches {
     pub fn leave_out(&mut self, position: usize, events: &mut Vec<Event>) -> bool {
         let Some(&(at, _)) = self.timeline().journal().get(position) else { return false };
         let after = Moment::after_steps(position, at);
-        let Some(steps) = self.present.history().without(position..position + 1) else { return false };
+        let Some(steps) = self.present.history.without(position..position + 1) else { return false };
         let Some((history, deed)) = self.history_leaving_out(position, steps, after) else { return false };
         self.fork(Origin::Undid { from: self.current().id, deed });
         self.present.rewrite(history, after, events);
@@ -239,7 +236,7 @@ impl Branches {
         if place < self.timeline().present().done() || positions.is_empty() {
             return false;
         }
-        let Some(steps) = self.present.history().without(positions) else { return false };
+        let Some(steps) = self.present.history.without(positions) else { return false };
         self.go_on_with(place, steps)
     }
 
@@ -250,7 +247,7 @@ impl Branches {
         if place == self.timeline().journal().len() {
             return false;
         }
-        let mut steps = self.present.history().without_deeds_from(place);
+        let mut steps = self.present.history.without_deeds_from(place);
         steps.truncate(place);
         self.go_on_with(place, steps)
     }
@@ -279,7 +276,7 @@ impl Branches {
         }
         self.undone.clear();
         let end = self.timeline().end();
-        self.timeline_mut().seek(if moment == Place::Now { now.min(end) } else { end }, events);
+        self.seek(if moment == Place::Now { now.min(end) } else { end }, events);
         true
     }
 
@@ -313,7 +310,7 @@ impl Branches {
         steps: Vec<JournalStep>,
         after: Moment,
     ) -> Option<(History, Deed)> {
-        let mut history = self.present.history();
+        let mut history = self.present.history.clone();
         let before = Moment::of(self.timeline().present());
         history.record(Action { leaves_out: true, place, before, after }, steps);
         let deed = history.last_commands()?;
@@ -348,20 +345,6 @@ impl Branches {
 }
 
 impl BranchState {
-    /// Whether the history leads to the journal. A caller can change that through [`Branches::timeline_mut`].
-    fn is_recorded(&self) -> bool {
-        self.timeline.present().has_steps(&self.history.steps)
-    }
-
-    /// Returns a history that leads to the journal.
-    fn history(&self) -> History {
-        if self.is_recorded() {
-            self.history.clone()
-        } else {
-            History::assumed(self.timeline.present().journal_steps())
-        }
-    }
-
     fn rewrite(&mut self, history: History, moment: Moment, events: &mut Vec<Event>) {
         self.timeline.rewrite(&history.steps, moment, events);
         self.history = history;

@@ -175,9 +175,8 @@ impl SavedSteps {
 
 impl SavedBranch {
     fn of(state: &BranchState) -> SavedBranch {
-        let BranchState { branch, timeline, .. } = state;
+        let BranchState { branch, timeline, history } = state;
         let run = timeline.present();
-        let history = state.history();
         SavedBranch {
             id: branch.id.0,
             name: branch.name.clone(),

@@ -32,7 +32,7 @@ fn replayed(branches: &Branches) -> Vec<Event> {
 /// All events of the present branch so far, as `recall` returns them.
 fn recalled(branches: &mut Branches) -> Vec<Event> {
     let mut events = Vec::new();
-    branches.timeline_mut().recall(0, &mut events);
+    branches.recall(0, &mut events);
     events
 }
 
@@ -41,11 +41,11 @@ fn recalled(branches: &mut Branches) -> Vec<Event> {
 fn an_act_in_the_past_keeps_the_old_future() {
     let (mut branches, mut events) = branches_at(1_000);
     branches.act(&[PAUSE], &mut events).expect("there is a leader");
-    branches.timeline_mut().seek(ms(4_000), &mut events);
+    branches.seek(ms(4_000), &mut events);
     let first = (branches.current().id, recalled(&mut branches));
-    branches.timeline_mut().seek(ms(800), &mut events);
+    branches.seek(ms(800), &mut events);
     branches.act(&[CRASH], &mut events).expect("there is a leader");
-    branches.timeline_mut().seek(ms(3_000), &mut events);
+    branches.seek(ms(3_000), &mut events);
     let second = (branches.current().id, recalled(&mut branches));
     assert!(first.1[..second.1.len()] != second.1);
     for _ in 0..2 {
@@ -66,15 +66,15 @@ fn a_step_is_left_out_in_a_branch_of_its_own() {
     let mut events = Vec::new();
     let steps = vec![(ms(1_000), CRASH), (ms(1_500), SPREAD), (ms(2_500), PAUSE)];
     let mut branches = Branches::new(Timeline::new(Setup::default(), steps.clone(), &mut events));
-    branches.timeline_mut().seek(ms(2_000), &mut events);
+    branches.seek(ms(2_000), &mut events);
     branches.act(&[CRASH], &mut events).expect("there is a leader");
-    branches.timeline_mut().seek(ms(3_000), &mut events);
+    branches.seek(ms(3_000), &mut events);
     let first = branches.current().id;
     assert!(branches.leave_out(0, &mut events));
     assert_eq!(branches.timeline().journal(), &steps[1..], "and so is what was done by hand later");
     assert_eq!(branches.timeline().present().now(), ms(1_000));
     assert!(branches.timeline().present().world().leader().is_some());
-    branches.timeline_mut().seek(ms(3_000), &mut events);
+    branches.seek(ms(3_000), &mut events);
     assert!(recalled(&mut branches) == replayed(&branches));
     assert!(branches.switch(first, Place::End, &mut events), "the run as it was stays");
     assert_eq!(branches.timeline().journal().len(), 4);
@@ -106,7 +106,7 @@ fn later_steps_are_left_out_without_going_there() {
     let mut events = Vec::new();
     let steps = vec![(ms(500), SPREAD), (ms(1_000), CRASH), (ms(1_500), SPREAD), (ms(2_500), PAUSE)];
     let mut branches = Branches::new(Timeline::new(Setup::default(), steps.clone(), &mut events));
-    branches.timeline_mut().seek(ms(800), &mut events);
+    branches.seek(ms(800), &mut events);
     branches.act(&[PAUSE], &mut events).expect("there is a leader");
     let journal = branches.timeline().journal().to_vec();
     assert!(!branches.leave_out_later(1..2), "it is done already");
@@ -114,7 +114,7 @@ fn later_steps_are_left_out_without_going_there() {
     assert!(branches.leave_out_later(2..4));
     assert_eq!((branches.timeline().present().now(), branches.others().count()), (ms(800), 1));
     assert_eq!(branches.timeline().journal(), &journal[..2]);
-    branches.timeline_mut().seek(ms(3_000), &mut events);
+    branches.seek(ms(3_000), &mut events);
     assert!(recalled(&mut branches) == replayed(&branches));
 
     assert!(branches.undo(&mut events), "what is undone first is what was done last");
@@ -129,10 +129,10 @@ fn later_steps_are_left_out_without_going_there() {
 #[test]
 fn switching_branches_keeps_the_current_time() {
     let (mut branches, mut events) = branches_at(2_000);
-    branches.timeline_mut().seek(ms(800), &mut events);
+    branches.seek(ms(800), &mut events);
     branches.act(&[CRASH], &mut events).expect("there is a leader");
     for (here, there) in [(1_700, 1_700), (3_000, 2_000)] {
-        branches.timeline_mut().seek(ms(here), &mut events);
+        branches.seek(ms(here), &mut events);
         let own = branches.current().id;
         assert!(branches.switch(BranchId(0), Place::Now, &mut events));
         assert_eq!(branches.timeline().present().now(), ms(there));
@@ -157,21 +157,21 @@ fn a_refused_act_changes_nothing() {
 fn redo_restores_the_run_after_undo() {
     let (mut branches, mut events) = branches_at(2_500);
     let untouched = recalled(&mut branches);
-    branches.timeline_mut().seek(ms(800), &mut events);
+    branches.seek(ms(800), &mut events);
     branches.act(&[PAUSE, SPREAD], &mut events).expect("there is a leader");
-    branches.timeline_mut().seek(ms(1_200), &mut events);
+    branches.seek(ms(1_200), &mut events);
     branches.act(&[SPREAD], &mut events).expect("it can always be done");
-    branches.timeline_mut().seek(ms(2_500), &mut events);
+    branches.seek(ms(2_500), &mut events);
     let touched = (branches.current().id, recalled(&mut branches));
     assert!(branches.undo(&mut events));
     assert_eq!(branches.timeline().present().now(), ms(1_200));
     assert!(branches.undo(&mut events), "both commands at one stroke");
     assert!(!branches.can_undo());
     assert_eq!((branches.current().id, branches.timeline().present().now()), (BranchId(0), ms(800)));
-    branches.timeline_mut().seek(ms(2_500), &mut events);
+    branches.seek(ms(2_500), &mut events);
     assert!(recalled(&mut branches) == untouched);
     assert!(branches.redo(&mut events) && branches.redo(&mut events) && !branches.can_redo());
-    branches.timeline_mut().seek(ms(2_500), &mut events);
+    branches.seek(ms(2_500), &mut events);
     assert_eq!(branches.current().id, touched.0);
     assert!(recalled(&mut branches) == touched.1);
     assert_eq!(branches.others().count(), 1);
@@ -192,30 +192,14 @@ fn undo_reverts_the_latest_action() {
     assert!(recalled(&mut branches) == crashed);
 }
 
-/// A program may act on the timeline itself, of which the branches learn nothing.
-#[test]
-fn a_deed_that_was_not_recorded_can_be_undone() {
-    let (mut branches, mut events) = branches_at(1_000);
-    let untouched = branches.timeline().journal().to_vec();
-    branches.act(&[PAUSE], &mut events).expect("there is a leader");
-    assert!(branches.undo(&mut events));
-    branches.timeline_mut().act(&[SPREAD, CRASH], &mut events).expect("there is a leader");
-    let changed = branches.timeline().journal().to_vec();
-    assert!(!branches.redo(&mut events));
-    assert!(branches.undo(&mut events));
-    assert_eq!(branches.timeline().journal(), untouched);
-    assert!(branches.redo(&mut events) && !branches.can_redo());
-    assert_eq!(branches.timeline().journal(), changed);
-}
-
 /// New branches replace branches without names, the oldest first.
 #[test]
 fn the_limit_on_branches_spares_named_ones() {
     let (mut branches, mut events) = branches_at(0);
     assert!(branches.rename(BranchId(0), Some("kept".to_owned())));
     for _ in 0..2 * BRANCHES_MAX as u64 {
-        branches.timeline_mut().seek(ms(900), &mut events);
-        branches.timeline_mut().seek(ms(800), &mut events);
+        branches.seek(ms(900), &mut events);
+        branches.seek(ms(800), &mut events);
         branches.act(&[SPREAD], &mut events).expect("it can always be done");
     }
     assert_eq!(branches.others().count(), BRANCHES_MAX - 1);
@@ -234,10 +218,10 @@ fn every_branch_equals_a_replay_of_its_journal() {
         for _ in 0..25 {
             let now = branches.timeline().present().now();
             match rng.below(8) {
-                0..3 => branches.timeline_mut().seek(ms(rng.below(3_000)), &mut events),
+                0..3 => branches.seek(ms(rng.below(3_000)), &mut events),
                 3 => {
-                    branches.timeline_mut().seek(now + ms(rng.below(200)), &mut events);
-                    while rng.chance(0.7) && branches.timeline_mut().step_forward(&mut events) {}
+                    branches.seek(now + ms(rng.below(200)), &mut events);
+                    while rng.chance(0.7) && branches.step_forward(&mut events) {}
                 }
                 4 | 5 => {
                     let command = [CRASH, PAUSE, SPREAD][rng.below(3) as usize].clone();

@@ -8,14 +8,13 @@ use crate::timeline::rewrite::Moment;
 impl Branches {
     /// Whether there is something to undo: a deed before the present moment, or a step that was left out.
     pub fn can_undo(&self) -> bool {
-        let has_left_out = |history: &History| history.changes.iter().any(|change| change.action.leaves_out);
         self.timeline().present().last_deed().is_some()
-            || (has_left_out(&self.present.history) && self.present.is_recorded())
+            || self.present.history.changes.iter().any(|change| change.action.leaves_out)
     }
 
     /// Whether something was undone and nothing done since.
     pub fn can_redo(&self) -> bool {
-        !self.undone.is_empty() && self.present.is_recorded()
+        !self.undone.is_empty()
     }
 
     /// Undoes the last deed: goes to just before it, in a branch with the journal from before it. The branch with the
@@ -31,11 +30,8 @@ impl Branches {
     }
 
     fn try_undo(&mut self, events: &mut Vec<Event>) -> Option<()> {
-        if !self.can_redo() {
-            self.undone.clear();
-        }
         let done = self.timeline().present().done();
-        let mut history = self.present.history();
+        let mut history = self.present.history.clone();
         // The deeds after the present moment go with the action before them.
         let mut undone: Vec<Change> = Vec::new();
         while history.changes.last().is_some_and(|last| !last.action.leaves_out && last.action.place >= done)
@@ -61,7 +57,7 @@ impl Branches {
     }
 
     fn try_redo(&mut self, events: &mut Vec<Event>) -> Option<()> {
-        let mut history = self.present.history();
+        let mut history = self.present.history.clone();
         let (first, later) = self.undone.last()?.split_last()?;
         let action = first.action;
         history.redo(first.clone())?;

@@ -333,7 +333,7 @@ impl Feed {
             player.playback.follows_live = follows;
             self.run_id = Some(player.run.id());
         } else if self.run_id.is_some() {
-            player.run.edit(|branches, _| branches.timeline_mut().follow(&record));
+            player.run.edit(|branches, _| branches.follow(&record));
             extend_timeline(player);
             self.begin_where_all_are_seen(&mut player.run);
         }

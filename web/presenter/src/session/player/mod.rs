@@ -198,7 +198,7 @@ impl Player {
 
     /// Moves forward to this moment. Events on the way are announced, and may meet a break-point.
     pub(super) fn play_to(&mut self, at: Micros) {
-        self.run.edit(|branches, events| branches.timeline_mut().seek(at, events));
+        self.run.edit(|branches, events| branches.seek(at, events));
         self.process_events();
     }
 
@@ -236,7 +236,7 @@ impl Player {
         if !self.simulate_to(moment - Micros(1)) {
             return false;
         }
-        self.run.edit(|branches, events| branches.timeline_mut().seek_within(moment, items, events));
+        self.run.edit(|branches, events| branches.seek_within(moment, items, events));
         self.process_silently();
         true
     }
@@ -244,8 +244,7 @@ impl Player {
     /// Steps back until only `count` events are past.
     pub(super) fn rewind_to_event(&mut self, count: u64) {
         self.run.edit(|branches, _| {
-            let timeline = branches.timeline_mut();
-            while timeline.event_count() > count && timeline.step_back() {}
+            while branches.timeline().event_count() > count && branches.step_back() {}
         });
         self.process_silently();
     }
@@ -253,7 +252,7 @@ impl Player {
     /// Discards the part of the run after the present moment, so that a command here begins no branch. The
     /// user's later actions stay.
     pub(super) fn discard_future(&mut self) {
-        self.run.edit(|branches, _| branches.timeline_mut().forget_later_moments());
+        self.run.edit(|branches, _| branches.forget_later_moments());
         self.enter_branch(self.run.now());
     }
 
@@ -330,7 +329,7 @@ impl Player {
 
     fn step_forward(&mut self) {
         self.set_playing(false);
-        self.run.edit(|branches, events| branches.timeline_mut().step_forward(events));
+        self.run.edit(|branches, events| branches.step_forward(events));
         self.process_events();
         self.announce_last_event();
     }
@@ -338,7 +337,7 @@ impl Player {
     fn step_back(&mut self) {
         self.set_playing(false);
         self.stage.clear_fading();
-        self.run.edit(|branches, _| branches.timeline_mut().step_back());
+        self.run.edit(|branches, _| branches.step_back());
         self.process_events();
         self.announce_last_event();
     }
@@ -492,7 +491,7 @@ impl Player {
             // Several events can share a microsecond, so this goes to the one before, and from there event by event.
             self.go_to(Micros(event.at.0.saturating_sub(1)));
             while self.run.event_count() <= event.seq
-                && self.run.edit(|branches, events| branches.timeline_mut().step_forward(events))
+                && self.run.edit(|branches, events| branches.step_forward(events))
             {
                 self.process_silently();
             }

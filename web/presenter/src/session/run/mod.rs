@@ -356,11 +356,10 @@ impl ActiveRun {
 
     /// Moves to a moment, however far away. The events that the history lacks there are then pending.
     pub(super) fn jump(&mut self, at: Micros) {
-        let timeline = self.branches.timeline_mut();
         if self.history.reaches(at) {
-            timeline.seek(at, &mut self.pending);
+            self.branches.seek(at, &mut self.pending);
         } else {
-            timeline.revisit(at, &mut self.pending);
+            self.branches.revisit(at, &mut self.pending);
         }
     }
 
@@ -439,7 +438,7 @@ impl ActiveRun {
     fn replay_from(&mut self, first: u64) {
         let count = self.event_count();
         let first = first.min(first_wanted(count));
-        self.branches.timeline_mut().recall(first, &mut self.pending);
+        self.branches.recall(first, &mut self.pending);
         self.history.fill(first, count, self.pending.drain(..));
     }
 }

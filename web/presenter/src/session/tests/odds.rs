@@ -46,9 +46,9 @@ fn an_opened_future_is_the_one_that_was_counted() {
         session
             .player
             .run
-            .edit(|branches, _| branches.timeline_mut().seek(Micros(led_at.0 - 1), &mut Vec::new()));
+            .edit(|branches, _| branches.seek(Micros(led_at.0 - 1), &mut Vec::new()));
         assert!(session.world().leader().is_none(), "{future:?}");
-        session.player.run.edit(|branches, _| branches.timeline_mut().seek(led_at, &mut Vec::new()));
+        session.player.run.edit(|branches, _| branches.seek(led_at, &mut Vec::new()));
         assert!(session.world().leader().is_some(), "{future:?}");
     }
     assert_eq!(session.run().branches().others().count(), 3, "the run as it was, and two futures");
