@@ -84,17 +84,14 @@ fn url(fragment: &str) -> String {
 
 /// Returns an id as the state of a history entry.
 fn state(id: &HistoryId) -> JsValue {
-    match id.view {
-        Some(view) => format!("{}/{}", id.bookmark, view.name()).into(),
-        None => id.bookmark.as_str().into(),
-    }
+    format!("{}/{}", id.bookmark, id.view.name()).into()
 }
 
 /// Returns the id of the current history entry. `None` if the browser has just made the entry, for a link.
 pub fn entry_id() -> Option<HistoryId> {
     let state = window().history().ok()?.state().ok()?.as_string()?;
-    let (bookmark, view) = state.split_once('/').unwrap_or((&state, ""));
-    Some(HistoryId { bookmark: bookmark.to_owned(), view: PageView::named(view) })
+    let (bookmark, view) = state.split_once('/')?;
+    Some(HistoryId { bookmark: bookmark.to_owned(), view: PageView::named(view)? })
 }
 
 /// Gives the current history entry this id.

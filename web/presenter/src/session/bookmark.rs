@@ -26,8 +26,8 @@ pub(super) enum Bookmark {
     Run(Box<RunBookmark>),
 }
 
-/// A simulation, and where the user is in it. Earlier versions lack the optional fields.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+/// A simulation, and where the user is in it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct RunBookmark {
     /// The scenario, as JSON. A task may have begun with timers that differ from its lesson's.
     scenario: String,
@@ -38,18 +38,15 @@ pub(super) struct RunBookmark {
     /// The value of `break` in the link to the counterexample that the run is.
     counterexample: Option<String>,
     branches: String,
-    #[serde(default)]
     pub(super) playing: bool,
-    speed: Option<f64>,
-    breakpoints: Option<Vec<StoredBreakpoint>>,
+    speed: f64,
+    breakpoints: Vec<StoredBreakpoint>,
     /// The sites of the servers as JSON, if they have any.
     sites: Option<String>,
     /// The start and the end of the scene of its link, in microseconds.
     scene: Option<(u64, u64)>,
-    pub(super) is_touched: Option<bool>,
-    #[serde(default)]
+    pub(super) is_touched: bool,
     pub(super) undo_count: usize,
-    #[serde(default)]
     pub(super) replaced: ReplacedRuns,
 }
 
@@ -98,11 +95,11 @@ impl RunBookmark {
                 .filter(|link| !link.is_empty()),
             branches: run.branches().save(),
             playing: player.is_playing(),
-            speed: Some(player.playback.speed()),
-            breakpoints: Some(player.breakpoints.list.iter().map(StoredBreakpoint::of).collect()),
+            speed: player.playback.speed(),
+            breakpoints: player.breakpoints.list.iter().map(StoredBreakpoint::of).collect(),
             sites: (!run.sites.is_empty()).then(|| sites::to_json(&run.sites).to_string()),
             scene: run.scene.as_ref().map(|scene| (scene.start.0, scene.end.0)),
-            is_touched: Some(run.is_touched),
+            is_touched: run.is_touched,
             undo_count: run.undo_count,
             replaced: ReplacedRuns::default(),
         }
@@ -113,22 +110,15 @@ impl RunBookmark {
     }
 
     /// Puts the saved run on the screen. `start` is the same run at its beginning, with the judges of its lesson.
-    /// `usual_speed` is for a bookmark without a speed. Returns `None`, and changes nothing, if the two runs do not fit.
-    pub(super) fn replay(
-        self,
-        place: Place,
-        start: ActiveRun,
-        usual_speed: f64,
-        player: &mut Player,
-    ) -> Option<()> {
+    /// Returns `None`, and changes nothing, if the two runs do not fit.
+    pub(super) fn replay(self, place: Place, start: ActiveRun, player: &mut Player) -> Option<()> {
         let scenario = self.scenario().filter(|scenario| is_same_script(scenario, &start.scenario))?;
         let mut run = start.restored(scenario, self.seed, &self.branches, SIMULATE_EVENTS_MAX)?;
         if let Some(text) = &self.sites {
             run.sites = sites::from_json(&serde_json::from_str(text).ok()?, run.scenario.setup.nodes).ok()?;
         }
         run.counterexample = self.counterexample.as_deref().and_then(Case::of_link).map(Rc::new);
-        run.is_touched =
-            self.is_touched.unwrap_or_else(|| !run.is_original() || run.branches().others().next().is_some());
+        run.is_touched = self.is_touched;
         run.scene = self.scene.map(|(start, end)| Micros(start)..Micros(end));
         run.opened_from = self.opened_from;
         run.copy = self.copy;
@@ -136,10 +126,8 @@ impl RunBookmark {
         run.replaced = self.replaced;
         run.place = place;
 
-        player.resume(run, self.speed.unwrap_or(usual_speed));
-        if let Some(stored) = &self.breakpoints {
-            player.breakpoints.list = stored.iter().filter_map(StoredBreakpoint::restore).collect();
-        }
+        player.resume(run, self.speed);
+        player.breakpoints.list = self.breakpoints.iter().filter_map(StoredBreakpoint::restore).collect();
         if player.run.event_count() >= SIMULATE_EVENTS_MAX {
             let notice = NoticeView::short(Tone::Plain, text::share::BOOKMARK_TOO_FAR.get());
             player.notices.show_pause_reason(notice);

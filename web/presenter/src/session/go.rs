@@ -109,7 +109,7 @@ impl PageSession {
                 ActiveRun::start(scenario, position, seed, speed)
             }
         };
-        saved.replay(place, start, speed, &mut self.player)
+        saved.replay(place, start, &mut self.player)
     }
 
     /// Tells the user that the run which has left the screen is kept, and offers the way back. `view` has shown it.

@@ -39,8 +39,8 @@ pub trait Browser {
 pub struct HistoryId {
     /// The id of the place, which is that of its bookmark.
     pub bookmark: String,
-    /// The view in which the entry shows that place. `None` in an entry of an earlier version.
-    pub view: Option<PageView>,
+    /// The view in which the entry shows that place.
+    pub view: PageView,
 }
 
 /// Keeps the session and the browser's history in step.
@@ -117,7 +117,7 @@ impl<B: Browser> Navigation<B> {
     pub fn follow_session(&mut self, session: &mut PageSession) {
         let Some(entry) = &self.entry else { return };
         let is_pending = entry.progress == LinkProgress::Pending;
-        let is_same_view = entry.id.view == Some(session.view());
+        let is_same_view = entry.id.view == session.view();
         let is_taken_over = is_pending && session.run().is_touched && !entry.was_touched;
         if is_same_view && entry.place == *session.place() && !is_taken_over {
             return;
@@ -178,7 +178,7 @@ impl<B: Browser> Navigation<B> {
     /// Shows the place of an entry. Returns `None` if its run is lost.
     fn go_to_entry(&self, id: &HistoryId, session: &mut PageSession) -> Option<LinkProgress> {
         let place = session.player.places.place_of(&id.bookmark)?;
-        self.go_to_place(&place, id.view?, session)
+        self.go_to_place(&place, id.view, session)
     }
 
     fn go_to_place(&self, place: &Place, view: PageView, session: &mut PageSession) -> Option<LinkProgress> {
@@ -202,10 +202,10 @@ impl<B: Browser> Navigation<B> {
         }
         // The link names no run, so the entry shows what the plain address does.
         if self.entry.is_some() && session.run().id() == left_run && !session.shows_lesson() {
-            session.load_first_scenario(id.view.unwrap_or(session.view()));
+            session.load_first_scenario(id.view);
         }
-        if let Some(view) = id.view.filter(|view| *view != session.view()) {
-            session.update(Msg::SwitchView(view));
+        if id.view != session.view() {
+            session.update(Msg::SwitchView(id.view));
         }
         if self.browser.storage().is_some() {
             session.update(Msg::Warn(text::share::BOOKMARK_LOST));
@@ -245,7 +245,7 @@ impl<B: Browser> Navigation<B> {
         let place = session.place().clone();
         let places = &mut session.player.places;
         let named = if progress == LinkProgress::Pending { places.new_place() } else { place.clone() };
-        let id = HistoryId { bookmark: places.id_of(&named), view: Some(session.view()) };
+        let id = HistoryId { bookmark: places.id_of(&named), view: session.view() };
         self.entry = Some(Entry { id: id.clone(), place, was_touched: session.run().is_touched, progress });
         self.save(session);
         id

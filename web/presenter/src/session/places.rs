@@ -85,7 +85,7 @@ impl Places {
         format!("{}{name}", self.prefix)
     }
 
-    /// Returns `None` for an id of an earlier version.
+    /// Returns `None` if the id names no place of this page.
     pub(super) fn place_of(&self, id: &str) -> Option<Place> {
         Place::parse(id.strip_prefix(&self.prefix)?)
     }

@@ -23,7 +23,7 @@ impl ReplacedRuns {
     /// Prepares for a new run, and keeps the old one if it is given. Redo cannot lead beyond a new run, so the user's
     /// work in the later runs is from now on reached by Undo.
     pub(super) fn push(&mut self, old: Option<RunBookmark>) {
-        self.earlier.extend(self.later.drain(..).filter(|run| run.is_touched == Some(true)));
+        self.earlier.extend(self.later.drain(..).filter(|run| run.is_touched));
         self.earlier.extend(old);
         self.earlier.drain(..self.earlier.len().saturating_sub(REPLACED_RUNS_MAX));
     }

@@ -14,17 +14,12 @@ use crate::json;
 use crate::scenario::read::Bounds;
 use crate::scenario::{Scenario, Step, fields, limits, read_step};
 use crate::timeline::Timeline;
-use crate::timeline::rewrite::Moment;
 
 #[derive(Serialize, Deserialize)]
 struct SavedBranches {
     current: SavedBranch,
     aside: Vec<SavedBranch>,
-    #[serde(default)]
     undone_changes: Vec<Vec<SavedChange>>,
-    /// What version 0.1.5 saved instead: each undone deed, followed by the later deeds that went with it.
-    #[serde(default, skip_serializing)]
-    undone: Vec<Vec<SavedDeed>>,
     is_from_undo: bool,
     next_id: u32,
 }
@@ -35,8 +30,7 @@ struct SavedBranch {
     name: Option<String>,
     origin: SavedOrigin,
     steps: SavedSteps,
-    /// `None` in a run that version 0.1.5 has saved.
-    changes: Option<Vec<SavedChange>>,
+    changes: Vec<SavedChange>,
     present: SavedPosition,
     end: SavedPosition,
 }
@@ -84,7 +78,6 @@ impl Branches {
             current: SavedBranch::of(&self.present),
             aside: self.aside.iter().map(SavedBranch::of).collect(),
             undone_changes: self.undone.iter().map(|changes| save_changes(changes)).collect(),
-            undone: Vec::new(),
             is_from_undo: self.is_from_undo,
             next_id: self.next_id,
         })
@@ -113,33 +106,12 @@ impl Branches {
             state.timeline.thin_while_inactive();
             aside.push(state);
         }
-        // That version could save deeds that it was unable to redo. Their run still opens.
-        let mut undone = changes_of_deeds(&saved.undone, present.history.clone()).unwrap_or_default();
+        let mut undone = Vec::new();
         for changes in &saved.undone_changes {
             undone.push(read_changes(changes)?);
         }
         Some(Branches { present, aside, undone, is_from_undo: saved.is_from_undo, next_id: saved.next_id })
     }
-}
-
-/// Turns the undone deeds of version 0.1.5 into changes: it adds them all to the journal, and undoes them again.
-fn changes_of_deeds(undone: &[Vec<SavedDeed>], mut history: History) -> Option<Vec<Vec<Change>>> {
-    for saved in undone.iter().rev().flatten() {
-        let Deed { place, at, commands } = saved.read()?;
-        let mut steps = history.without_deeds_from(place);
-        let earlier = steps.get(..place)?;
-        let number = earlier.iter().filter(|step| step.is_by_person()).count() as u64 + 1;
-        let before = Moment::after_steps(place, at);
-        let after = Moment::after_steps(place + commands.len(), at);
-        for command in commands.into_iter().rev() {
-            steps.insert(place, JournalStep { at, command, origin: StepOrigin::Person(number) });
-        }
-        if !steps.is_sorted_by_key(|step| step.at) {
-            return None;
-        }
-        history.record(Action { leaves_out: false, place, before, after }, steps);
-    }
-    undone.iter().map(|deeds| deeds.iter().map(|_| history.undo()).collect()).collect()
 }
 
 fn save_changes(changes: &[Change]) -> Vec<SavedChange> {
@@ -186,7 +158,7 @@ impl SavedBranch {
                 Origin::Undid { from, deed } => SavedOrigin::Undid(from.0, SavedDeed::of(deed)),
             },
             steps: SavedSteps::of(&history.steps),
-            changes: Some(save_changes(&history.changes)),
+            changes: save_changes(&history.changes),
             present: SavedPosition { at_us: run.now().0, items: run.items() },
             end: SavedPosition { at_us: timeline.end.at.0, items: timeline.end.items },
         }
@@ -206,11 +178,7 @@ impl SavedBranch {
             SavedOrigin::Undid(from, deed) => Origin::Undid { from: BranchId(*from), deed: deed.read()? },
         };
         let id = BranchId(self.id);
-        let steps = self.steps.read()?;
-        let history = match &self.changes {
-            Some(changes) => History { steps, changes: read_changes(changes)? },
-            None => History::assumed(steps),
-        };
+        let history = History { steps: self.steps.read()?, changes: read_changes(&self.changes)? };
         let mut events = Vec::new();
         let mut timeline = Timeline::of_run(start.restarted(setup.clone(), &history.steps, &mut events));
         for event in &events {

@@ -57,7 +57,7 @@ impl Course {
         let position = self.lesson_of(&player.run)?.attempt.position();
         let copy = player.run.copy.filter(|copy| copy.position == position)?;
         let place = Place::Numbered(copy.number);
-        let is_changed = player.places.get(&place)?.into_run()?.is_touched?;
+        let is_changed = player.places.get(&place)?.into_run()?.is_touched;
         is_changed.then_some(place)
     }
 
@@ -115,7 +115,7 @@ impl Course {
         {
             return Some(());
         }
-        // The browser may have lost the progress, and earlier versions kept a teacher's only in the bookmark.
+        // The browser may have lost the progress.
         if let Some(name) = self.name(saved.unit, own_file) {
             self.syllabus.progress.lessons.entry(name).or_insert_with(|| saved.state.progress.clone());
         }

@@ -532,7 +532,7 @@ impl OpenLesson {
 
     fn replay(&mut self, place: Place, saved: RunBookmark, start: NewRun, player: &mut Player) -> Option<()> {
         let speed = self.speed_of_run();
-        saved.replay(place, self.active_run(start), speed, player)?;
+        saved.replay(place, self.active_run(start), player)?;
         self.usual_speed = speed;
         self.demo = None;
         self.judge(player);
