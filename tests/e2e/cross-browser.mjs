@@ -27,7 +27,7 @@ export function testIn(browser, missing, start) {
     try {
       const page = userActions(engine);
       await page.open(`${site.url}#s=default&play`);
-      const parts = { replacesLeader, goesBackInTime, closesLists, showsPlayAndLearn, worksOffline, playsAnimation, placesTooltips, opensSavedFiles };
+      const parts = { replacesLeader, goesBackInTime, closesLists, showsPlayAndLearn, worksOffline, playsAnimation, placesTooltips, opensSavedFiles, startsOnStrictHost, namesPolicy };
       for (const [name, part] of Object.entries(parts)) {
         await context.test(name, async () => {
           await part(page, site);
@@ -128,6 +128,29 @@ async function playsAnimation(page) {
     await page.visit(site.url);
     await page.until("a timer runs down", () => document.querySelector(".loading-timer path")?.transform.animVal[0]?.angle > 0);
     await page.until("a server leads", () => document.querySelector(".loading-animation .node-crown").getBoundingClientRect().width > 0);
+    await page.run(() => (window.complaints = []));
+  } finally {
+    await site.close();
+  }
+}
+
+/** The host forbids inline scripts, and the link has the login that the host asks for. */
+async function startsOnStrictHost(page) {
+  const site = await serveSite({ policy: "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'", login: "class:autumn" });
+  try {
+    await page.open(`${site.url.replace("//", "//class:autumn@")}#lesson=1`);
+    await page.click(".lesson-next");
+    await page.until("the address names the next step", () => location.hash === "#lesson=1.2");
+  } finally {
+    await site.close();
+  }
+}
+
+async function namesPolicy(page) {
+  const site = await serveSite({ policy: "default-src 'self'" });
+  try {
+    await page.visit(site.url);
+    await page.until("the cause", () => document.body?.innerText.includes("This site does not let the page run."));
     await page.run(() => (window.complaints = []));
   } finally {
     await site.close();

@@ -25,13 +25,14 @@ const TYPES = {
  * It sends no cache headers, unless `lasting` lets browsers keep files with a hash in their name for ever. With `gzip`, it
  * compresses every file. `charset` is the encoding that it declares for texts. It never answers a request that ends with `withholds`.
  * Without `folderIndex`, the address of a folder is not found, as in an S3 bucket. With `cleanUrls`, it redirects `x.html` to
- * `x`, and `index.html` to its folder, as Cloudflare Pages does.
+ * `x`, and `index.html` to its folder, as Cloudflare Pages does. It sends `policy` as its Content-Security-Policy. Paths that match
+ * `lacks` are not found. With `login`, which is `name:password`, it asks for that login.
  *
  * Returns `{ url, requests, fail, stall, answerOnce, close }`. `requests` lists the paths of all GET requests. After a call of `stall`,
  * the server no longer answers requests; after `fail(status)`, it answers all with that status.
  * After `answerOnce(name, body, ending)`, the next request for that file gets this body, as a file with that ending.
  */
-export async function serveSite({ folder = DIST, path = "/some/path/", gzip = false, lasting = false, charset = "utf-8", withholds, folderIndex = true, cleanUrls = false } = {}) {
+export async function serveSite({ folder = DIST, path = "/some/path/", gzip = false, lasting = false, charset = "utf-8", withholds, folderIndex = true, cleanUrls = false, policy, lacks, login } = {}) {
   let isStalled = false;
   let failure;
   const requests = [];
@@ -40,6 +41,10 @@ export async function serveSite({ folder = DIST, path = "/some/path/", gzip = fa
   const server = createServer(async (request, response) => {
     if (isStalled || (withholds && request.url.endsWith(withholds))) return;
     if (failure) return void response.writeHead(failure).end("out of order");
+    if (login && request.headers.authorization !== `Basic ${btoa(login)}`) {
+      return void response.writeHead(401, { "www-authenticate": 'Basic realm="course"' }).end("sign in");
+    }
+    if (policy) response.setHeader("content-security-policy", policy);
     const { pathname, search } = new URL(request.url, "http://localhost");
     if (request.method === "GET") requests.push(pathname);
     if (cleanUrls && pathname.endsWith(".html")) {
@@ -53,7 +58,7 @@ export async function serveSite({ folder = DIST, path = "/some/path/", gzip = fa
     const [wrongBody, ending = extname(file ?? "")] = wrong.get(file) ?? [];
     wrong.delete(file);
     const body = wrongBody ?? (file && (await readFile(file).catch(() => null)));
-    if (!body) {
+    if (!body || lacks?.test(pathname)) {
       response.writeHead(404, { "content-type": "text/plain" }).end("not found");
       return;
     }

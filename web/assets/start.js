@@ -1,13 +1,13 @@
 // Downloads the wasm program and the language, starts the program, shows the progress and something to read, and says
 // why if the page cannot start or has crashed. The script is separate from the wasm, because the wasm may be what fails.
 // It uses only syntax that old browsers understand. web/builder/src/program.rs puts it into the head of the page, and
-// one-file.js into that of a saved file.
+// one-file.js into that of a saved file. Where a host forbids inline scripts, a copy in a file of its own runs instead.
 
 (function () {
   /** The URL and the size of the program. A saved file has neither: one-file.js unpacks its program. */
-  var file = document.currentScript.dataset;
+  var file = document.getElementById("starter").dataset;
   /** The address of the repository. It is empty if the build was given none. */
-  var repository = document.currentScript.dataset.repository;
+  var repository = file.repository;
   var root = document.documentElement;
   /** The languages besides English. Each gets the `text` of its catalogue when that arrives. A saved file has it. */
   var languages = [];
@@ -33,6 +33,7 @@
   /** Called once if the program cannot start. */
   var giveUp = function () {};
 
+  window.hasStarter = true;
   listenForFailures();
   try {
     begin();
@@ -47,6 +48,7 @@
     // The oldest browsers get their advice in English.
     if (window.fetch) window.languages = { list: languages, first: firstLanguage(), find: languageWith, load: load, translate: translate };
     if (problem) return startLanguageTimeout();
+    if (file.program && hasLoginInAddress()) return reopenWithoutLogin();
     window.program = prepare();
     window.firstRequest = askWhoServes();
     window.firstRequest.response.then(playAnimation);
@@ -80,6 +82,43 @@
         phrase("The page is a WebAssembly program: allow WebAssembly, and load the page again."),
       ];
     }
+    if (file.program && !policyAllowsProgram()) return forbiddenByPolicy();
+  }
+
+  /** Tries two things that the program needs, and that a host's Content-Security-Policy can forbid. */
+  function policyAllowsProgram() {
+    try {
+      var emptyModule = new WebAssembly.Module(new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]));
+      // WebKit compiles a forbidden module, and refuses only this step.
+      new WebAssembly.Instance(emptyModule);
+      document.createElement("p").innerHTML = "<b></b>";
+      return true;
+    } catch (error) {
+      return false;
+    }
+  }
+
+  function forbiddenByPolicy() {
+    return [
+      phrase("This site does not let the page run."),
+      phrase("Its security policy (Content-Security-Policy) forbids the page's program. Tell the site's owner: Mini-Raft's manual says what to allow, under “Hosting the page”."),
+    ];
+  }
+
+  /** Whether the address has the form `https://name:password@host/`. Browsers leave that part out of `location`. */
+  function hasLoginInAddress() {
+    var address = new URL(document.baseURI);
+    return Boolean(address.username || address.password);
+  }
+
+  /**
+   * At such an address, browsers refuse the page's requests and its changes to the history. They remember a login that the
+   * host has accepted, so the address works without it from now on.
+   */
+  function reopenWithoutLogin() {
+    location.replace(location.origin + location.pathname + location.search + location.hash);
+    // Firefox takes that for a jump to the fragment, and only changes the address.
+    if (!hasLoginInAddress()) location.reload();
   }
 
   /**
@@ -467,15 +506,33 @@
 
   function showFailedStart(error) {
     if (started || problem) return;
-    problem = [
-      phrase("The page could not start."),
-      file.program
-        ? phrase("Check your connection, and load the page again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari.")
-        : phrase("The file may be damaged: get it again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari."),
-    ];
+    problem = [phrase("The page could not start."), adviceForFailedStart()];
     showProblem();
     startLanguageTimeout();
     giveUp(error);
+  }
+
+  function adviceForFailedStart() {
+    if (!file.program) {
+      return phrase("The file may be damaged: get it again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari.");
+    }
+    // In a sandbox, the page's own files count as those of another site, which few hosts give out.
+    if (window.origin === "null") {
+      return phrase("The site shows it in a sandbox, where it could not load its files. Ask the site's owner to add allow-same-origin to that sandbox.");
+    }
+    return phrase("Check your connection, and load the page again. If that does not help, use a current version of Firefox, Chrome, Edge or Safari.");
+  }
+
+  /** A site may add a policy of its own, which forbids the files of the program, or the parts that a saved file unpacks. */
+  function showIfForbidden(violation) {
+    var needed = file.program ? /\/mini-raft-web[^/]*\.(js|wasm)$/ : /^(blob|wasm-eval)/;
+    if (started || violation.disposition === "report" || !needed.test(violation.blockedURI)) return;
+    // The browser may report the failure before or after its cause.
+    showFailedStart();
+    problem = file.program
+      ? forbiddenByPolicy()
+      : [phrase("This site does not let the file run."), phrase("Download it, and open it in a browser on a computer.")];
+    showProblem();
   }
 
   function showIfCrash(error) {
@@ -506,12 +563,7 @@
     addEventListener("unhandledrejection", function (event) {
       showIfCrash(event.reason);
     });
-    // A site that shows a saved file may add a policy of its own, which forbids the parts that the file unpacks.
-    addEventListener("securitypolicyviolation", function (event) {
-      if (file.program || started || event.disposition === "report" || !/^(blob|wasm-eval)/.test(event.blockedURI)) return;
-      problem = [phrase("This site does not let the file run."), phrase("Download it, and open it in a browser on a computer.")];
-      showProblem();
-    });
+    addEventListener("securitypolicyviolation", showIfForbidden);
     // The download may advance or fail before the body is there.
     document.addEventListener("readystatechange", function () {
       showProgress();

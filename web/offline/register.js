@@ -36,6 +36,8 @@ if ("serviceWorker" in navigator && window.program) {
   // wait for the registration in turn: that may be queued behind a worker that waits for the lock.
   const warn = (error) => console.warn("The page may not work offline:", error.message);
   const whileLocked = () => {
+    // A worker that is installed already may have lost files since then.
+    navigator.serviceWorker.controller?.postMessage({ url: window.program.url });
     register(window.program).then(keepLanguages).catch(warn);
     return keepProgram(window.program);
   };

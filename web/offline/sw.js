@@ -33,9 +33,10 @@ addEventListener("activate", (event) => {
   event.waitUntil(forgetOlderVersions());
 });
 
-// register.js hands over a catalogue that the page has downloaded.
+// register.js hands over a catalogue that the page has downloaded, or names the program of a page that has opened.
 addEventListener("message", (event) => {
-  event.waitUntil(keepText(urlOf(event.data.url), event.data.text));
+  const { url, text } = event.data;
+  event.waitUntil(text ? keepText(urlOf(url), text) : repairCache(url));
 });
 
 addEventListener("fetch", (event) => {
@@ -71,11 +72,23 @@ function isNamedByContent(url) {
   return /-[0-9a-f]{12,16}(_bg)?\.\w+$/.test(url);
 }
 
+/** Whether the page cannot start without this file. */
+function isNeeded(url) {
+  return url === PAGE || /\/(mini-raft-web|style)[^/]*$/.test(url);
+}
+
+/** Fails only if a needed file is missing. The next visit tries the others again. */
 async function keepFiles() {
-  await Promise.all(FILES.map(([file]) => keep(urlOf(file))));
-  // The page works without them, in English.
-  await Promise.allSettled((await wantedLanguages()).map(keep));
+  const urls = [...FILES.map(([file]) => urlOf(file)), ...(await wantedLanguages())];
+  const others = Promise.allSettled(urls.filter((url) => !isNeeded(url)).map(keep));
+  await Promise.all([...urls.filter(isNeeded).map(keep), others]);
   await caches.delete(DOWNLOAD);
+}
+
+/** Every app of the same origin can delete this worker's cache, and some delete all caches but their own. */
+async function repairCache(program) {
+  // If the page has another program, the host no longer has this version's files.
+  if (kept.has(program)) await navigator.locks.request(DOWNLOAD, keepFiles);
 }
 
 /** Returns this version's catalogues of the languages that any version has cached. */

@@ -168,7 +168,7 @@ mod tests {
         let languages = Vec::from_iter(names.extract_if(.., |name| name.starts_with("language-")));
         names.retain(|name| name != "questions");
         names.sort();
-        let [_, _, _, _, _, style, worker] = &names[..] else { panic!("{names:?}") };
+        let [_, _, _, _, _, _, style, worker] = &names[..] else { panic!("{names:?}") };
         assert_eq!(worker, "sw.js");
 
         let html = read(&folder.join("index.html")).unwrap();

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 
-use crate::files::{files_in, integrity, marked_as_utf8, read, write};
+use crate::files::{files_in, integrity, marked_as_utf8, read, write, write_named};
 use crate::html::{escaped, insert_at, tags};
 use crate::languages::compile_all;
 use crate::titles::add_titles;
@@ -26,7 +26,8 @@ struct ProgramFiles {
 /// Adds all that to the page in `folder`, which must hold the program, and link to its style sheet.
 ///
 /// `start.js` is part of the page, so that the download begins without another round trip. It gets the program's size
-/// from here, because the headers of a host that compresses do not have it.
+/// from here, because the headers of a host that compresses do not have it. A host may forbid inline scripts, so a
+/// file has the same scripts again, and runs them unless they have run.
 pub(crate) fn add_program(root: &Path, folder: &Path, repository: Option<&str>) -> Result<()> {
     let program = ProgramFiles { wasm: find_file(folder, ".wasm")?, script: find_file(folder, ".js")? };
     let ProgramFiles { wasm, script } = &program;
@@ -37,14 +38,20 @@ pub(crate) fn add_program(root: &Path, folder: &Path, repository: Option<&str>) 
     let parts = parts(&html, &program, &start, folder)?;
     let languages = compile_all(root, folder)?;
     let repository = escaped(repository.unwrap_or_default());
+    let launch = format!(
+        "if (window.program) import(\"./{script}\")\
+         .then((module) => window.program.start(module.default)).catch(window.program.fail);"
+    );
+    let copy = format!("if (!window.hasStarter) {{\n{start}{launch}\n}}\n");
+    let copy = write_named(folder, "start", "js", &marked_as_utf8(&copy))?;
     let scripts = format!(
         "<script id=\"languages\" type=\"application/json\">{languages}</script>\n    \
          <script id=\"starter\" data-program=\"./{wasm}\" data-bytes=\"{bytes}\" \
          data-repository=\"{repository}\">{start}</script>\n    \
          <script id=\"parts\" type=\"application/json\">{parts}</script>\n    \
          <link rel=\"modulepreload\" href=\"./{script}\" crossorigin />\n    \
-         <script type=\"module\">if (window.program) import(\"./{script}\")\
-         .then((module) => window.program.start(module.default)).catch(window.program.fail);</script>"
+         <script type=\"module\">{launch}</script>\n    \
+         <script defer src=\"./{copy}\"></script>"
     );
     insert_at(&mut html, SCRIPTS_MARKER, &scripts)?;
     let animation = read(&root.join("web/assets/loading-animation.svg"))?;

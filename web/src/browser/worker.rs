@@ -13,7 +13,8 @@ use super::{find, listen};
 use crate::state::Dispatcher;
 
 /// The answer in place of a worker's. As in its own answers, `!` marks an error.
-const NO_WORKER: &str = "!the browser does not start a worker";
+const NO_WORKER: &str =
+    "!the browser does not start a worker (load the page again: the site may have a new version)";
 
 // What `web/assets/worker.js` provides.
 #[wasm_bindgen]
