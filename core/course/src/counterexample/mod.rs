@@ -80,7 +80,9 @@ pub fn explain(scenario: &Scenario, aim: Aim) -> Option<Explanation> {
             (stuck.at, unmet_at(scenario, stuck.at))
         }
     };
-    let with = play(scenario, kept(&scenario.setup), |event| event.at > at);
+    // The run with all rules is needed only up to its first different event.
+    let differs = |event: &Event| without.get(event.seq as usize) != Some(event);
+    let with = play(scenario, kept(&scenario.setup), |event| event.at > at || differs(event));
     let equal = without.iter().zip(&with).take_while(|(ours, theirs)| ours == theirs).count();
     let first_different = [without.get(equal), with.get(equal)].into_iter().flatten();
     let parted_at = first_different.map(|event| event.at).fold(at, Micros::min);
