@@ -270,7 +270,7 @@ pageTest("A teacher's lesson keeps its answer when the student leaves it, and op
   assert.equal(await reopen(Buffer.from(String(file).replace("Let node-2 lead.", "Another lesson"))), 0, "another file has none");
 });
 
-pageTest("A bookmark may lack new fields, and the page says so if it cannot restore one", { fragment: "#lesson=1" }, async ({ page }) => {
+pageTest("The page says so if it cannot restore a bookmark", { fragment: "#lesson=1" }, async ({ page }) => {
   // The page saves when it unloads, so the bookmark must change after that.
   await page.addInitScript(() => {
     const key = `mini-raft.bookmark.${history.state.split("/")[0]}`;
@@ -289,10 +289,10 @@ pageTest("A bookmark may lack new fields, and the page says so if it cannot rest
   const notice = page.getByRole("alert").getByText("cannot restore what you did here");
   await press(page, "Task");
   await choose(page, "node-4", "Crash");
-  await reloadWith('"hints":0,', "");
+  await reloadWith('"hints":0,', '"hints":1,');
   await becomes(page, "node-4", { role: "down" });
   assert.equal(await notice.count(), 0);
-  for (const [from, to] of [["{", "["], ["next_id", "other"], ["{", null]]) {
+  for (const [from, to] of [['"hints":1,', ""], ["{", "["], ["next_id", "other"], ["{", null]]) {
     await reloadWith(from, to);
     await notice.waitFor();
   }

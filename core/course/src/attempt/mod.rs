@@ -60,7 +60,6 @@ pub struct Attempt {
 
 /// Where a student is in a lesson, apart from the run.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-#[serde(default)]
 pub struct AttemptState {
     /// The step, the answer and the solved tasks.
     pub progress: LessonProgress,
