@@ -186,3 +186,24 @@ pageTest("On a phone, the timeline can be dragged, and its buttons are large eno
   await becomes(page, name, { role: "leader" });
   assert.deepEqual(await accessibilityFindings(page), []);
 });
+
+pageTest("A long run returns after a reload, shows its progress, and keeps what the visitor does meanwhile", { fragment: "#s=default&t=600000000" }, async ({ page }) => {
+  const atEnd = page.locator('[data-clock][data-time-us="600000000"]');
+  await atEnd.waitFor();
+  await choose(page, "node-4", "Crash");
+  await becomes(page, "node-4", { role: "down" });
+  // The replay may end before a test could look, so the page itself presses Undo as soon as the progress appears.
+  await page.addInitScript(() => {
+    new MutationObserver((_, observer) => {
+      window.progress = document.querySelector(".notice b")?.textContent;
+      if (!window.progress) return;
+      observer.disconnect();
+      document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "z", ctrlKey: true, bubbles: true }));
+    }).observe(document, { subtree: true, childList: true });
+  });
+  await page.reload();
+  await atEnd.waitFor();
+  assert.match(await page.evaluate(() => window.progress), /^Simulating the run … \d+\s%$/);
+  await page.getByRole("button", { name: "Redo", exact: true }).click();
+  await becomes(page, "node-4", { role: "down" });
+});

@@ -12,13 +12,15 @@ use mini_raft_presenter::session::{Download, PageSession, WorkerTask};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 
-use crate::browser::{self, Connection, FirstSight, WebWorker};
+use crate::browser::{self, Connection, FileParts, FirstSight, WebWorker};
 use crate::navigation::Navigation;
 use crate::panels::stage::{Animation, movement};
 use crate::state::{Dialog, Dialogs, Dispatcher, Preferences, Refresh, RunHandle, use_dialogs, use_shared};
 
 /// Maximum time for the simulation in one frame, in milliseconds.
 const ADVANCE_MS_MAX: f64 = 8.0;
+/// The same while a long run is simulated up to its moment. Nothing is animated then, and the user waits.
+const CATCH_UP_MS_MAX: f64 = 40.0;
 /// Maximum time between two frames that the run catches up with, in milliseconds.
 const FRAME_MS_MAX: f64 = 100.0;
 /// Minimum time between two updates of the clock and the timeline while nothing else happens, in milliseconds. They
@@ -45,6 +47,7 @@ pub fn start(
         navigation: Navigation::start(run, dispatcher, connection),
         first_sight: FirstSight::watch(),
         worker: None,
+        file_parts: FileParts::default(),
         news,
         animation: Animation::avoiding(use_shared().stage_words),
         narrator: use_shared().narrator,
@@ -155,6 +158,7 @@ struct FrameLoop {
     navigation: Navigation,
     first_sight: FirstSight,
     worker: Option<WebWorker>,
+    file_parts: FileParts,
     news: RwSignal<String>,
     animation: Animation,
     narrator: StoredValue<Narrator, LocalStorage>,
@@ -195,8 +199,15 @@ impl FrameLoop {
         let elapsed_ms = (now_ms - self.last_frame_ms.unwrap_or(now_ms)).clamp(0.0, FRAME_MS_MAX);
         let clock = window().performance();
         let started_ms = clock.as_ref().map_or(0.0, web_sys::Performance::now);
-        let out_of_time = || clock.as_ref().is_some_and(|clock| clock.now() - started_ms > ADVANCE_MS_MAX);
+        // A frame with input may already have built the whole page.
+        let budget_ms =
+            if session.player.is_catching_up() && !has_input { CATCH_UP_MS_MAX } else { ADVANCE_MS_MAX };
+        let out_of_time = || clock.as_ref().is_some_and(|clock| clock.now() - started_ms > budget_ms);
+        session.catch_up(out_of_time);
         session.read_recording(out_of_time);
+        if let Some(part) = session.write_event_file(out_of_time) {
+            self.file_parts.add(part);
+        }
         // Only the time waits for the reader. The run counts as playing meanwhile, so the first sight overrides no pause.
         if self.first_sight.check() {
             let playable_ms = self.narrator.write_value().playable_ms(session, elapsed_ms, started_ms);
@@ -243,7 +254,8 @@ impl FrameLoop {
             return NextFrame::Idle;
         }
         let is_advancing = session.player.is_playing() && self.first_sight.check();
-        if is_advancing || session.is_reading() || session.player.stage.is_gliding() {
+        let is_busy = session.is_reading() || session.event_files.is_writing();
+        if is_advancing || session.player.is_catching_up() || is_busy || session.player.stage.is_gliding() {
             return NextFrame::Frame;
         }
         let has_work_left = session.player.is_playing()

@@ -9,6 +9,7 @@
 
 mod history;
 mod moves;
+mod restoration;
 mod saved;
 #[cfg(test)]
 mod tests;
@@ -19,6 +20,7 @@ use std::ops::Range;
 use mini_raft_protocol::time::Micros;
 
 use self::history::{Action, Change, History};
+pub use self::restoration::Restoration;
 use super::Timeline;
 use super::rewrite::{Moment, shared_start};
 use crate::checked_run::{Deed, JournalStep};
@@ -198,8 +200,13 @@ impl Branches {
         }
         let mut before = Moment::of(past.present());
         past.try_act(commands, events)?;
-        let history =
-            self.aside.iter().find(|other| other.branch.id == branch).unwrap_or(&self.present).history.clone();
+        let history = self
+            .aside
+            .iter()
+            .find(|other| other.branch.id == branch)
+            .unwrap_or(&self.present)
+            .history
+            .clone();
         // The branch may have changed since, so that it no longer has that moment. Undo must not skip its next step.
         let place = before.steps().min(shared_start(&history.steps, &past.present().journal_steps()));
         let at = history.steps.get(place).map_or(before.at(), |next| next.at.min(before.at()));

@@ -7,11 +7,11 @@ use mini_raft_core::time::Micros;
 use mini_raft_course::sites;
 use serde::{Deserialize, Serialize};
 
+use super::ActiveRun;
 use super::counterexample::Case;
 use super::course::{CardCopy, LessonBookmark};
-use super::player::{Player, SIMULATE_EVENTS_MAX};
+use super::player::{Goal, Player, Purpose, SIMULATE_EVENTS_MAX};
 use super::replaced_runs::ReplacedRuns;
-use super::{ActiveRun, NoticeView, Tone};
 use crate::msg::{Breakpoint, Place};
 use crate::text;
 
@@ -37,7 +37,11 @@ pub(super) struct RunBookmark {
     copy: Option<CardCopy>,
     /// The value of `break` in the link to the counterexample that the run is.
     counterexample: Option<String>,
+    /// Where that counterexample opens: the time in microseconds, and the number of items.
+    opens_at: Option<(u64, u64)>,
     branches: String,
+    /// The moment that the run has not reached yet, in microseconds, and how many of its items are to happen.
+    goal: Option<(u64, Option<u64>)>,
     pub(super) playing: bool,
     speed: f64,
     breakpoints: Vec<StoredBreakpoint>,
@@ -93,7 +97,9 @@ impl RunBookmark {
                 .counterexample()
                 .map(|case| case.link.clone())
                 .filter(|link| !link.is_empty()),
-            branches: run.branches().save(),
+            opens_at: run.counterexample().map(|case| (case.opens_at.0.0, case.opens_at.1)),
+            branches: run.saved_branches(),
+            goal: run.catch_up.goal.map(|goal| (goal.moment.0, goal.items)),
             playing: player.is_playing(),
             speed: player.playback.speed(),
             breakpoints: player.breakpoints.list.iter().map(StoredBreakpoint::of).collect(),
@@ -109,15 +115,19 @@ impl RunBookmark {
         Scenario::from_json(&self.scenario).ok()
     }
 
-    /// Puts the saved run on the screen. `start` is the same run at its beginning, with the judges of its lesson.
-    /// Returns `None`, and changes nothing, if the two runs do not fit.
+    /// Puts the saved run on the screen, where a long one takes some frames to catch up. `start` is the same run at its
+    /// beginning, with the judges of its lesson. Returns `None`, and changes nothing, if the two runs do not fit.
     pub(super) fn replay(self, place: Place, start: ActiveRun, player: &mut Player) -> Option<()> {
         let scenario = self.scenario().filter(|scenario| is_same_script(scenario, &start.scenario))?;
-        let mut run = start.restored(scenario, self.seed, &self.branches, SIMULATE_EVENTS_MAX)?;
+        let mut run = start.replaying(scenario, self.seed, self.branches, SIMULATE_EVENTS_MAX)?;
         if let Some(text) = &self.sites {
             run.sites = sites::from_json(&serde_json::from_str(text).ok()?, run.scenario.setup.nodes).ok()?;
         }
-        run.counterexample = self.counterexample.as_deref().and_then(Case::of_link).map(Rc::new);
+        if let Some((link, (at, items))) = self.counterexample.zip(self.opens_at) {
+            run.counterexample = Case::of_link(&link, (Micros(at), items)).map(Rc::new);
+        }
+        run.catch_up.goal =
+            self.goal.map(|(at, items)| Goal { moment: Micros(at), items, purpose: Purpose::Link });
         run.is_touched = self.is_touched;
         run.scene = self.scene.map(|(start, end)| Micros(start)..Micros(end));
         run.opened_from = self.opened_from;
@@ -128,14 +138,9 @@ impl RunBookmark {
 
         player.resume(run, self.speed);
         player.breakpoints.list = self.breakpoints.iter().filter_map(StoredBreakpoint::restore).collect();
-        if player.run.event_count() >= SIMULATE_EVENTS_MAX {
-            let notice = NoticeView::short(Tone::Plain, text::share::BOOKMARK_TOO_FAR.get());
-            player.notices.show_pause_reason(notice);
-        } else if player.run.place.lesson().is_none() {
-            // A lesson stays paused, because it would turn its page by itself.
-            player.set_playing(self.playing);
-        }
-        player.save();
+        // A lesson stays paused, because it would turn its page by itself.
+        player.set_playing(self.playing && player.run.place.lesson().is_none());
+        player.begin_catch_up();
         Some(())
     }
 }

@@ -94,7 +94,8 @@ impl PageSession {
         let Some(entry) = self.faq_entry() else { return };
         let (from, key_moment) = entry.span();
         let is_about_to_play = self.story.has_default_start || self.player.is_playing();
-        if is_about_to_play && self.run().now() == from && self.run().is_original() {
+        let is_at_start = self.run().now() == from && !self.player.is_catching_up();
+        if is_about_to_play && is_at_start && self.run().is_original() {
             self.update(PlaybackMsg::RunTo { at_us: key_moment.0 });
         }
     }

@@ -6,7 +6,7 @@
 //! What concerns several parts is here, in `cluster` (faults and requests), `by_hand` (moves), `open` (files and links),
 //! `go` (from place to place), `replaced_runs` (Undo after *Start over*), `navigation` (reload and Back),
 //! `views` (Play, Learn and the laboratory), `screen` (what is shown), `strip` (when it closes), `faq` (common
-//! questions) and `queries` (what panels ask).
+//! questions), `waiting` (messages while a long run is simulated) and `queries` (what panels ask).
 
 mod bookmark;
 mod branches;
@@ -38,12 +38,14 @@ mod screen;
 mod selection;
 mod settings;
 mod share;
+mod simulated_trace;
 pub mod speed;
 mod strip;
 #[cfg(test)]
 mod tests;
 mod view_options;
 mod views;
+mod waiting;
 
 use mini_raft_course::moves::by_hand::is_for_moves;
 
@@ -72,7 +74,7 @@ pub use self::screen::{Feature, Leads, Narration, RunKind, Screen};
 pub use self::selection::{SelectionState, StripSubject};
 pub use self::settings::SettingsView;
 use self::settings::settings_view;
-pub use self::share::{PageFile, ShareView};
+pub use self::share::{EventFiles, FilePart, PageFile, ShareView};
 pub use self::view_options::ViewOptions;
 use crate::msg::{
     Comparison, CourseMsg, Direction, Embedding, Follow, LiveMsg, Msg, OddsMsg, PageView, PlaybackMsg,
@@ -106,6 +108,8 @@ pub struct PageSession {
     pub log_loader: LogLoader,
     /// The content of the share dialog, as of its last refresh.
     pub share: ShareView,
+    /// The traces and ShiViz logs that are being saved.
+    pub event_files: EventFiles,
     /// The settings of the run. If the user has typed invalid ones, those and their errors.
     pub settings: SettingsView,
     /// What the fields for the timers of a task show. `None` until they have appeared.
@@ -145,6 +149,7 @@ impl PageSession {
             loader: RecordingLoader::default(),
             log_loader: LogLoader::default(),
             share: ShareView::default(),
+            event_files: EventFiles::default(),
             outbox: Outbox::default(),
             intervention_count: 0,
             branching: Branching::default(),
@@ -163,6 +168,9 @@ impl PageSession {
     pub fn update(&mut self, msg: impl Into<Msg>) {
         use PlaybackMsg::{Play, SkipAhead, StepBack, StepForward, TogglePlay};
         let msg = msg.into();
+        if self.keep_until_caught_up(&msg) {
+            return;
+        }
         let view = self.view();
         self.player.revision += 1;
         // A watched cluster sends messages all the time. They must not prolong the time for which a refusal is shown.
@@ -201,7 +209,7 @@ impl PageSession {
     /// Advances the run by this much real time at the current speed. Stops early when `out_of_time` returns true, and
     /// at the next key moment.
     pub fn advance(&mut self, wall_ms: f64, mut out_of_time: impl FnMut() -> bool) {
-        if !self.player.is_playing() || self.wait_for_reader(wall_ms) {
+        if !self.player.is_playing() || self.player.is_catching_up() || self.wait_for_reader(wall_ms) {
             return;
         }
         let (demo_step, demo_pace) = self.course.play_demo(&mut self.player).unzip();
@@ -277,7 +285,9 @@ impl PageSession {
     /// Continues to read a recording or a message log until `out_of_time` returns true. Shows it once it is complete.
     pub fn read_recording(&mut self, mut out_of_time: impl FnMut() -> bool) {
         let view = self.view();
-        self.loader.read(&mut self.player, &mut out_of_time);
+        if self.loader.read(&mut self.player, &mut out_of_time) {
+            self.switch_view(PageView::Laboratory);
+        }
         if self.log_loader.advance(&mut self.player, out_of_time) {
             self.switch_view(PageView::Laboratory);
             self.propagate();
@@ -382,7 +392,7 @@ impl PageSession {
                 self.odds.update(msg, player, self.selection.current(), outbox);
             }
             Msg::Share(msg) => {
-                self.share.update(msg, player, &self.library, outbox);
+                self.share.update(msg, player, &self.library, &mut self.event_files, outbox);
                 self.course.offer_way_back(&mut player.run);
             }
             Msg::Live(msg @ LiveMsg::Connect { .. }) => {
@@ -393,7 +403,7 @@ impl PageSession {
             Msg::MessageLog(msg) => self.update_message_log(msg),
             Msg::MenuKey { key, focused } => self.press_menu_key(key, focused),
             Msg::StageSize { width, height } => player.stage.resize((width, height)),
-            Msg::OpenFile { name, text } => self.open_file(&name, &text),
+            Msg::OpenFile { name, text } => self.open_file(&name, text),
             Msg::RefuseFile { name, cause } => player.notices.show_file_error(&name, vec![cause]),
             Msg::OpenScenario(scenario) => self.open_scenario(*scenario),
             Msg::OpenLink(fragment) => self.open_link(&fragment),

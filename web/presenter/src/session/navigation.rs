@@ -3,6 +3,7 @@
 
 use super::places::Places;
 pub use super::places::{BookmarkStorage, NUMBERED_PLACES_MAX};
+use super::player::WORK_AT_ONCE;
 use super::{PageSession, Tone};
 use crate::links::fragment;
 use crate::msg::{Msg, PageView, Place};
@@ -83,6 +84,7 @@ impl<B: Browser> Navigation<B> {
         let is_first_frame = self.entry.is_none();
         if is_first_frame {
             self.connect_storage(id.as_ref(), session);
+            session.player.work_at_once = WORK_AT_ONCE;
         } else if session.player.places.is_changed_elsewhere(&session.run().place) {
             // The page has returned from the browser's cache with an outdated run.
             session.player.run.place = Place::Unnamed;
@@ -111,6 +113,7 @@ impl<B: Browser> Navigation<B> {
             // On a slow device, one frame can pass through several places.
             self.follow_session(session);
         }
+        self.has_changes |= session.player.is_catching_up();
     }
 
     /// Adds an entry if the session shows another place or view.
@@ -148,8 +151,10 @@ impl<B: Browser> Navigation<B> {
         self.has_changes
     }
 
+    /// Stores the run if it has changed. During a replay, its place stays empty unless the user leaves: if the replay
+    /// stops the page, it must not do so again after a reload.
     pub fn save_changes(&mut self, session: &mut PageSession) {
-        if self.has_changes {
+        if self.has_changes && !session.player.is_replaying() {
             self.save(session);
         }
     }
@@ -247,7 +252,8 @@ impl<B: Browser> Navigation<B> {
         let named = if progress == LinkProgress::Pending { places.new_place() } else { place.clone() };
         let id = HistoryId { bookmark: places.id_of(&named), view: session.view() };
         self.entry = Some(Entry { id: id.clone(), place, was_touched: session.run().is_touched, progress });
-        self.save(session);
+        self.has_changes = true;
+        self.save_changes(session);
         id
     }
 }

@@ -6,6 +6,7 @@ use mini_raft_course::progress::Damaged;
 use mini_raft_course::sites::{self, Site};
 use mini_raft_course::typed_logs::TypedLogs;
 
+use super::player::{Goal, Purpose};
 use super::{NoticeView, PageSession, Player, RecordingLoader, Tone, play_scenario};
 use crate::links::fragment::{self, Fragment, ScriptedRequests};
 use crate::msg::PageView;
@@ -41,17 +42,17 @@ impl From<String> for LinkError {
 impl PageSession {
     /// Opens a message log, a trace, a file with progress, a lesson or a scenario. If the file has mistakes, shows them, and the
     /// present run continues.
-    pub(super) fn open_file(&mut self, name: &str, text: &str) {
+    pub(super) fn open_file(&mut self, name: &str, mut text: String) {
         let player = &mut self.player;
-        if self.log_loader.open_file(name, text, player) {
+        if self.log_loader.open_file(name, &mut text, player) {
             self.loader = RecordingLoader::default();
             return;
         }
-        if self.loader.open(name, text, player) {
-            self.switch_view(PageView::Laboratory);
+        if self.loader.open(name, &mut text, player) {
             return;
         }
-        if let Some(merged) = self.course.merge_file(text) {
+        let start = beginning(&text);
+        if let Some(merged) = self.course.merge_file(start) {
             match merged {
                 Ok(()) => {
                     player.notices.show(NoticeView::short(Tone::Good, text::lesson::PROGRESS_OPENED.get()))
@@ -60,15 +61,15 @@ impl PageSession {
             }
             return;
         }
-        let opened = if is_lesson(text) {
-            self.open_own_lesson(text, 0)
+        let opened = if is_lesson(start) {
+            self.open_own_lesson(&text, 0)
         } else {
-            Scenario::from_json(text).map(|scenario| self.open_scenario(scenario))
+            Scenario::from_json(&text).map(|scenario| self.open_scenario(scenario))
         };
         let player = &mut self.player;
         match opened {
             Ok(()) => player.notices.show(NoticeView::short(Tone::Plain, text::share::file_opened(name))),
-            Err(found) if looks_like_ours(text) => {
+            Err(found) if looks_like_ours(start) => {
                 player.notices.show_file_refusal(name, FILE_HAS_MISTAKES, mistakes(&found));
             }
             Err(_) => player.notices.show_file_refusal(name, FOREIGN_FILE, Vec::new()),
@@ -169,9 +170,8 @@ impl PageSession {
         let player = &mut self.player;
         if let Some(moment) = link.moment
             && (moment != player.run.now() || link.items.is_some())
-            && !player.simulate_to_link(moment, link.items)
         {
-            player.notices.show(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR.get()));
+            player.go_towards(Goal { moment, items: link.items, purpose: Purpose::Start });
         }
         player.set_playing(link.plays);
     }
@@ -218,20 +218,17 @@ fn sites_of_link(packed: &str, nodes: u32) -> Result<Vec<Site>, LinkError> {
 
 /// Moves a scenario that a link has just opened to the link's moment.
 pub(super) fn go_to_linked_moment(link: &Fragment<'_>, player: &mut Player) {
-    player.set_playing(false);
-    let reached = link.moment.is_none_or(|moment| player.simulate_to_link(moment, link.items));
     player.set_playing(link.plays);
-    if player.run.is_by_hand() {
-        // The list of moves shows where the run stands.
-        return;
-    }
-    // A shared run ends at the link's moment, which is not news to its reader.
     player.notices.dismiss();
-    if !reached {
-        player.notices.show(NoticeView::short(Tone::Plain, text::share::LINK_TOO_FAR.get()));
-    } else if !link.plays {
-        player.pause_at_key_moment();
+    match link.moment {
+        Some(moment) => player.go_towards(Goal { moment, items: link.items, purpose: Purpose::Link }),
+        None => player.arrive(Purpose::Link, true),
     }
+}
+
+/// Returns as much of a file as a scenario may have. That tells its kind, and searching all of a large one takes long.
+pub(super) fn beginning(text: &str) -> &str {
+    &text[..text.floor_char_boundary(scenario::limits::TEXT_BYTES)]
 }
 
 /// Returns whether a file that cannot be read is meant to be a scenario or a lesson, so that its mistakes are worth

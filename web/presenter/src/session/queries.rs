@@ -142,7 +142,7 @@ impl PageSession {
     pub fn comparison(&self) -> Option<(Comparison, &Timeline)> {
         let comparison = self.branching.comparison?;
         let other = match comparison.branch {
-            Comparison::ALL_RULES => &self.counterexample()?.with_all_rules,
+            Comparison::ALL_RULES => self.counterexample()?.with_all_rules(),
             branch => self.run().branches().other(BranchId(branch))?,
         };
         Some((comparison, other))

@@ -65,6 +65,16 @@ pub fn reading(name: &str, percent: u64) -> String {
     tr!("Reading {name} … {percent} %")
 }
 
+/// Notice that a file is being written.
+pub fn saving(name: &str, percent: u64) -> String {
+    tr!("Saving {name} … {percent} %")
+}
+
+/// Notice that the page simulates a long run, up to the moment that it is to show.
+pub fn simulating(percent: u64) -> String {
+    tr!("Simulating the run … {percent} %")
+}
+
 /// Notice that a file was opened.
 pub fn file_opened(name: &str) -> String {
     tr!("Opened {name}.")

@@ -7,9 +7,10 @@ use mini_raft_protocol::time::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::history::{Action, Change, History};
+use super::restoration::{Restoration, Route};
 use super::{Branch, BranchId, BranchState, Branches, Origin};
 use crate::checked_run::{Deed, JournalStep, Run, StepOrigin};
-use crate::cluster::{Command, Event, Setup};
+use crate::cluster::{Command, Setup};
 use crate::json;
 use crate::scenario::read::Bounds;
 use crate::scenario::{Scenario, Step, fields, limits, read_step};
@@ -58,10 +59,10 @@ struct SavedDeed {
 }
 
 /// The time alone is not exact: a person can stop between two events of one moment.
-#[derive(Clone, Copy, Serialize, Deserialize)]
-struct SavedPosition {
-    at_us: u64,
-    items: u64,
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(super) struct SavedPosition {
+    pub(super) at_us: u64,
+    pub(super) items: u64,
 }
 
 /// A command as a step of a scenario at time 0. Each is read alone, because a run may have more steps and last longer
@@ -83,34 +84,30 @@ impl Branches {
         })
     }
 
-    /// Returns the branches that [`Branches::save`] has saved of a run with this setup, watched by the judges of this
-    /// run. Returns `None` if the text is something else.
+    /// Begins to restore the branches that [`Branches::save`] has saved of a run with this setup, watched by the judges
+    /// of this run. Returns `None` if the text is something else.
     ///
-    /// Calls `played` with each event of each branch. The present branch ends early after `events_max` events, and the
-    /// others share as many. A branch that ends early keeps its later steps.
+    /// The present branch ends early after `events_max` events, and the others share as many. A branch that ends early
+    /// keeps its later steps.
     #[doc(hidden)] // For the page only; not promised.
-    pub fn restore(
-        &self,
-        setup: &Setup,
-        text: &str,
-        events_max: u64,
-        mut played: impl FnMut(BranchId, &Event),
-    ) -> Option<Branches> {
+    pub fn restore(&self, setup: &Setup, text: &str, events_max: u64) -> Option<Restoration> {
         let saved: SavedBranches = serde_json::from_str(text).ok()?;
         let start = &self.timeline().old[0];
-        let present = saved.current.play(start, setup, events_max, &mut played)?;
+        let (present, route) = saved.current.begin(start, setup, events_max)?;
+        let mut routes = vec![route];
         let mut aside = Vec::new();
         for other in &saved.aside {
-            let share = events_max / saved.aside.len() as u64;
-            let mut state = other.play(start, setup, share, &mut played)?;
-            state.timeline.thin_while_inactive();
+            let (state, route) = other.begin(start, setup, events_max / saved.aside.len() as u64)?;
             aside.push(state);
+            routes.push(route);
         }
         let mut undone = Vec::new();
         for changes in &saved.undone_changes {
             undone.push(read_changes(changes)?);
         }
-        Some(Branches { present, aside, undone, is_from_undo: saved.is_from_undo, next_id: saved.next_id })
+        let branches =
+            Branches { present, aside, undone, is_from_undo: saved.is_from_undo, next_id: saved.next_id };
+        Some(Restoration::new(branches, routes))
     }
 }
 
@@ -164,52 +161,19 @@ impl SavedBranch {
         }
     }
 
-    /// Plays the branch to its end, and goes back to its present.
-    fn play(
-        &self,
-        start: &Run,
-        setup: &Setup,
-        events_max: u64,
-        played: &mut impl FnMut(BranchId, &Event),
-    ) -> Option<BranchState> {
+    /// Returns the branch at its start, and how far it is to be played.
+    fn begin(&self, start: &Run, setup: &Setup, events_max: u64) -> Option<(BranchState, Route)> {
         let origin = match &self.origin {
             SavedOrigin::Opened => Origin::Opened,
             SavedOrigin::Did(from, deed) => Origin::Did { from: BranchId(*from), deed: deed.read()? },
             SavedOrigin::Undid(from, deed) => Origin::Undid { from: BranchId(*from), deed: deed.read()? },
         };
-        let id = BranchId(self.id);
+        let branch = Branch { id: BranchId(self.id), name: self.name.clone(), origin };
         let history = History { steps: self.steps.read()?, changes: read_changes(&self.changes)? };
         let mut events = Vec::new();
-        let mut timeline = Timeline::of_run(start.restarted(setup.clone(), &history.steps, &mut events));
-        for event in &events {
-            played(id, event);
-        }
-        self.end.reach(&mut timeline, events_max, |event| played(id, event));
-        let checkpoint = timeline.last_checkpoint(|run| run.items() <= self.present.items);
-        timeline.present = Run::clone(checkpoint).with_steps_of(&timeline.present);
-        self.present.reach(&mut timeline, events_max, |_| ());
-        Some(BranchState { branch: Branch { id, name: self.name.clone(), origin }, timeline, history })
-    }
-}
-
-impl SavedPosition {
-    /// Plays forward to this position, or until the run has `events_max` events.
-    fn reach(self, timeline: &mut Timeline, events_max: u64, mut played: impl FnMut(&Event)) {
-        let at = Micros(self.at_us);
-        let mut events = Vec::new();
-        while timeline.present.items() < self.items
-            && timeline.present.next_at().is_some_and(|next| next <= at)
-        {
-            if timeline.event_count() >= events_max {
-                return;
-            }
-            timeline.step(&mut events);
-            for event in events.drain(..) {
-                played(&event);
-            }
-        }
-        timeline.present.wait_until(at);
-        timeline.extend_end();
+        let timeline = Timeline::of_run(start.restarted(setup.clone(), &history.steps, &mut events));
+        let route = Route { end: self.end, present: self.present, events_max, events };
+        Some((BranchState { branch, timeline, history }, route))
     }
 }
 

@@ -3,6 +3,7 @@
 
 mod search;
 
+use std::cell::OnceCell;
 use std::rc::Rc;
 
 use mini_raft_core::counterexample::{Aim, CardStep, Explanation, card, explain, kept, stored};
@@ -48,8 +49,7 @@ pub struct Case {
     pub link: String,
     /// Whether a run is stored in which somebody is harmed. If not, only a search can find one.
     pub is_harm_stored: bool,
-    /// The same steps with all rules.
-    pub with_all_rules: Timeline,
+    with_all_rules: OnceCell<Timeline>,
     /// The time at which the run opens, and the number of items that have happened by then.
     pub(super) opens_at: (Micros, u64),
 }
@@ -88,32 +88,42 @@ impl Case {
         (run.now(), run.present().items()) == self.opens_at
     }
 
-    /// Returns the case that has this [`Case::link`].
-    pub(super) fn of_link(link: &str) -> Option<Case> {
-        if let Ok(rule) = link.parse() {
-            return Case::of(&stored(rule, Aim::Law)?, Aim::Law);
-        }
-        let scenario = from_link(link).ok()?;
-        Case::of(&scenario, stored_english::aim(&scenario))
+    /// The same steps with all rules. They are simulated only if somebody asks for them.
+    pub fn with_all_rules(&self) -> &Timeline {
+        self.with_all_rules.get_or_init(|| {
+            let mut events = Vec::new();
+            let mut timeline =
+                Timeline::new(kept(&self.scenario.setup), self.scenario.moments(), &mut events);
+            timeline.seek(self.why.at + COMPARED_FOR, &mut events);
+            timeline
+        })
     }
 
-    /// Returns `None` if nothing goes wrong in this scenario.
-    fn of(scenario: &Scenario, aim: Aim) -> Option<Case> {
-        let why = explain(scenario, aim)?;
-        let rules = rules_of(scenario);
-        let stored_rule = rules.first().copied().filter(|rule| stored(*rule, aim).as_ref() == Some(scenario));
+    /// Returns the case that has this [`Case::link`], and whose run has opened at this moment.
+    pub(super) fn of_link(link: &str, opens_at: (Micros, u64)) -> Option<Case> {
+        let (scenario, aim) = if let Ok(rule) = link.parse() {
+            (stored(rule, Aim::Law)?, Aim::Law)
+        } else {
+            let scenario = from_link(link).ok()?;
+            let aim = stored_english::aim(&scenario);
+            (scenario, aim)
+        };
+        let why = explain(&scenario, aim)?;
+        Some(Case::new(scenario, aim, why, opens_at))
+    }
+
+    fn new(scenario: Scenario, aim: Aim, why: Explanation, opens_at: (Micros, u64)) -> Case {
+        let rules = rules_of(&scenario);
+        let stored_rule =
+            rules.first().copied().filter(|rule| stored(*rule, aim).as_ref() == Some(&scenario));
         let card = stored_rule.and_then(|rule| card(rule, aim));
         let is_harm_stored = matches!(rules[..], [rule] if stored(rule, Aim::Harm).is_some());
         let link = match stored_rule {
             Some(rule) if aim == Aim::Law => rule.name().to_owned(),
-            _ => to_link(scenario).unwrap_or_default(),
+            _ => to_link(&scenario).unwrap_or_default(),
         };
-        let mut events = Vec::new();
-        let mut with_all_rules = Timeline::new(kept(&scenario.setup), scenario.moments(), &mut events);
-        with_all_rules.seek(why.at + COMPARED_FOR, &mut events);
-        let opens_at = moment_before(scenario, &why);
-        let scenario = scenario.clone();
-        Some(Case { rules, aim, why, card, scenario, link, is_harm_stored, with_all_rules, opens_at })
+        let with_all_rules = OnceCell::new();
+        Case { rules, aim, why, card, scenario, link, is_harm_stored, with_all_rules, opens_at }
     }
 }
 
@@ -258,27 +268,14 @@ impl Counterexamples {
 
 /// Shows a counterexample, just before it goes wrong. Returns `None` if nothing goes wrong in it.
 fn show(scenario: Scenario, aim: Aim, player: &mut Player) -> Option<Outcome> {
-    let case = Case::of(&scenario, aim)?;
+    let why = explain(&scenario, aim)?;
     // The scenario ends where the property breaks, but the user may want to see what comes of it.
-    let until = if case.why.broken.is_some() { scenario.until + GOES_ON_FOR } else { scenario.until };
-    player.load(Scenario { until: until.min(limits::SPAN), ..scenario }, None);
-    go_before(&case.why, player);
-    player.run.counterexample = Some(Rc::new(case));
+    let until = if why.broken.is_some() { scenario.until + GOES_ON_FOR } else { scenario.until };
+    player.load(Scenario { until: until.min(limits::SPAN), ..scenario.clone() }, None);
+    go_before(&why, player);
+    let opens_at = (player.run.now(), player.run.present().items());
+    player.run.counterexample = Some(Rc::new(Case::new(scenario, aim, why, opens_at)));
     Some(Outcome::Opened)
-}
-
-/// Returns the time to which [`go_before`] leads in an unchanged run, and the number of items that have happened by then.
-fn moment_before(scenario: &Scenario, why: &Explanation) -> (Micros, u64) {
-    let mut events = Vec::new();
-    let mut timeline = Timeline::new(scenario.setup.clone(), scenario.moments(), &mut events);
-    match &why.broken {
-        Some(broken) => {
-            timeline.seek(why.at, &mut events);
-            while timeline.event_count() > broken.cause.unwrap_or(broken.seq) && timeline.step_back() {}
-        }
-        None => timeline.seek(Micros(why.at.0.saturating_sub(1)), &mut events),
-    }
-    (timeline.present().now(), timeline.present().items())
 }
 
 /// Pauses just before the run goes wrong: before the event that causes the violation, or, if the cluster only gets

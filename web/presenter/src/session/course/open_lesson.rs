@@ -157,7 +157,7 @@ impl OpenLesson {
         self.turn_to(position);
         if let Page::Task(_) = self.attempt.page() {
             self.go_to_task(player);
-        } else if !self.owns(&player.run) || self.attempt.needs_new_run(player.run.present()) {
+        } else if !self.has_own_run(player) || self.attempt.needs_new_run(player.run.present()) {
             let run = self.attempt.begin_run();
             if !self.is_on_screen(&run, player) {
                 self.show_run(run, Destination::Place(self.place_of_page()), player);
@@ -574,7 +574,12 @@ impl OpenLesson {
     }
 
     fn is_on_screen(&self, run: &NewRun, player: &Player) -> bool {
-        !run.is_other_run && self.owns(&player.run) && is_same_moment(&run.timeline, player.run.timeline())
+        !run.is_other_run && self.has_own_run(player) && is_same_moment(&run.timeline, player.run.timeline())
+    }
+
+    /// Whether the lesson's run is on the screen, and is not about to move to another moment.
+    fn has_own_run(&self, player: &Player) -> bool {
+        self.owns(&player.run) && !player.is_catching_up()
     }
 
     fn show_run(&mut self, run: NewRun, destination: Destination, player: &mut Player) {

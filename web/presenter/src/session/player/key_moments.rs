@@ -4,7 +4,7 @@
 use mini_raft_core::scenario::KeyMoment;
 use mini_raft_core::time::Micros;
 
-use super::{NoticeView, Player, Tone};
+use super::{Goal, NoticeView, Player, Purpose, Tone};
 use crate::msg::Direction;
 use crate::session::run::ActiveRun;
 use crate::{text, tr};
@@ -34,7 +34,7 @@ impl Player {
     pub(super) fn replay_scene(&mut self) {
         let Some(scene) = self.run.scene.clone() else { return };
         self.restart(self.run.scenario.clone(), self.run.seed);
-        self.simulate_to(scene.start);
+        self.go_towards(Goal { moment: scene.start, items: None, purpose: Purpose::Start });
         self.run.scene = Some(scene);
         self.set_playing(true);
     }

@@ -5,6 +5,7 @@
 
 mod announcer;
 pub(super) mod breakpoints;
+mod catch_up;
 mod fading_messages;
 mod key_moments;
 mod notices;
@@ -21,6 +22,7 @@ use mini_raft_core::timeline::{Timeline, parting};
 
 use self::announcer::Announcer;
 pub use self::breakpoints::Breakpoints;
+pub(super) use self::catch_up::{CatchUp, Goal, Purpose, SIMULATE_EVENTS_MAX, WORK_AT_ONCE};
 use self::key_moments::KeyMoments;
 pub use self::notices::{NoticeView, Notices, Offer, Tone};
 pub(super) use self::pace::{pace, pace_of_task};
@@ -42,11 +44,6 @@ pub(super) const SLICE: Micros = Micros::from_millis(4);
 const SKIP: Micros = Micros::from_millis(10_000);
 /// Number of parts of a skip. The events of a part are processed while the processor's cache still has them.
 const SKIP_PARTS: u64 = 20;
-/// Length of a step on the way to a distant moment. After each step, the number of events is checked.
-const SIMULATE_STEP: Micros = Micros::from_millis(20);
-/// Maximum number of events before such a moment, so that a stranger's link cannot block the page. An hour of usual
-/// traffic has fewer.
-pub(super) const SIMULATE_EVENTS_MAX: u64 = 2_500_000;
 
 /// The run on the screen, and its playback.
 pub struct Player {
@@ -68,6 +65,8 @@ pub struct Player {
     pub jump_count: u64,
     /// How often another run or branch has taken the screen. The id of a message may then stand for another one.
     pub switch_count: u64,
+    /// How much of the way to a distant moment is simulated at once. A session that gets no frames does all of it.
+    pub(super) work_at_once: u64,
     key_moments: KeyMoments,
     /// Whether the user has seen the result of the scenario.
     is_result_shown: bool,
@@ -115,6 +114,7 @@ impl Player {
             revision: 0,
             jump_count: 0,
             switch_count: 0,
+            work_at_once: u64::MAX,
             key_moments: KeyMoments::default(),
             is_result_shown: false,
             places,
@@ -169,7 +169,7 @@ impl Player {
 
     /// Whether the diagram shows less of the past than after playing, because the user has jumped to this moment.
     pub fn needs_backfill(&self) -> bool {
-        !self.is_playing() && self.run.needs_backfill()
+        !self.is_playing() && !self.is_catching_up() && self.run.needs_backfill()
     }
 
     /// Completes the past in the diagram. This takes longer than a frame, so it must wait until the page is idle.
@@ -218,34 +218,13 @@ impl Player {
         self.go_to(at.min(self.run.timeline().end()).max(self.run.earliest));
     }
 
-    /// Simulates up to this moment without stopping at break-points. Returns false if there are too many events on the
-    /// way.
-    pub(super) fn simulate_to(&mut self, moment: Micros) -> bool {
-        // A scenario opens a little after its start, and the moment may be earlier.
-        self.go_to(self.run.now().min(moment));
-        while self.run.now() < moment && self.run.event_count() < SIMULATE_EVENTS_MAX {
-            self.go_to(moment.min(self.run.now() + SIMULATE_STEP));
-        }
-        self.run.now() >= moment
-    }
-
-    /// Simulates up to the moment of a link. With `items`, only so many items of its microsecond happen. Returns false if
-    /// there are too many events on the way.
-    pub(super) fn simulate_to_link(&mut self, moment: Micros, items: Option<u64>) -> bool {
-        let Some(items) = items else { return self.simulate_to(moment) };
-        if !self.simulate_to(moment - Micros(1)) {
-            return false;
-        }
-        self.run.edit(|branches, events| branches.seek_within(moment, items, events));
-        self.process_silently();
-        true
-    }
-
     /// Steps back until only `count` events are past.
     pub(super) fn rewind_to_event(&mut self, count: u64) {
-        self.run.edit(|branches, _| {
-            while branches.timeline().event_count() > count && branches.step_back() {}
-        });
+        self.run.edit(
+            |branches, _| {
+                while branches.timeline().event_count() > count && branches.step_back() {}
+            },
+        );
         self.process_silently();
     }
 
@@ -308,7 +287,9 @@ impl Player {
 
     /// Announces the present moment and the leader, after a jump in time.
     pub(super) fn announce_moment(&mut self) {
-        self.announcer.push(Announcement::Moment);
+        if !self.is_catching_up() {
+            self.announcer.push(Announcement::Moment);
+        }
     }
 
     /// Runs a search that moves through the run. If it passes the end of the scenario, the result is not shown yet.
@@ -358,11 +339,11 @@ impl Player {
         if self.run.now() < at && self.run.is_recording() {
             // The record of a live cluster reaches further than the run has been played.
             self.go_to(at);
-        } else if self.run.now() < at && !self.simulate_to(at) {
-            self.notices.refuse(text::moments::TOO_FAR.get());
+        } else if self.run.now() < at {
+            self.go_towards(Goal { moment: at, items: None, purpose: Purpose::Jump });
+            return;
         }
-        self.pause_at_key_moment();
-        self.announce_moment();
+        self.arrive(Purpose::Jump, true);
     }
 
     /// Jumps beyond the known part of the run. Stops earlier if an event meets a break-point.
@@ -506,8 +487,8 @@ impl Player {
     /// Shows the result of a scenario once, when its end is reached.
     fn show_result(&mut self) {
         let until = self.run.scenario.until;
-        if self.is_result_shown || self.run.is_free_play() || self.run.began_by_hand || self.run.now() < until
-        {
+        let has_result = !self.run.is_free_play() && !self.run.began_by_hand;
+        if self.is_result_shown || !has_result || self.run.now() < until || self.is_catching_up() {
             return;
         }
         if self.run.is_recording() {

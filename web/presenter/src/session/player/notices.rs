@@ -18,6 +18,8 @@ const LINES_MAX: usize = 6;
 #[derive(Clone, Default)]
 pub struct Notices {
     notice: CurrentNotice,
+    /// How far some long work has come. The notice waits behind it, unless it is bad news.
+    progress: Option<NoticeView>,
     refusal: Option<String>,
     is_refusal_english: bool,
     /// When the refusal was first shown, in milliseconds of real time.
@@ -41,7 +43,15 @@ struct CurrentNotice {
 
 impl Notices {
     pub fn current(&self) -> &NoticeView {
-        &self.notice.view
+        match &self.progress {
+            Some(progress) if self.notice.view.tone != Tone::Bad => progress,
+            _ => &self.notice.view,
+        }
+    }
+
+    /// Shows how far some long work has come, or removes that.
+    pub(in crate::session) fn set_progress(&mut self, progress: Option<NoticeView>) {
+        self.progress = progress;
     }
 
     /// Why the last action was refused, if it was.
@@ -106,7 +116,8 @@ impl Notices {
 
     pub(in crate::session) fn show_language_error(&mut self) {
         let title = tr!("The page cannot load that language: it is missing, or the connection has failed.");
-        self.show(NoticeView::short(Tone::Bad, title));
+        let advice = tr!("If the menu lists it, load the page again: the site may have a new version.");
+        self.show(NoticeView::new(Tone::Bad, title, vec![advice]));
         self.notice.is_about_language = true;
     }
 
@@ -175,7 +186,7 @@ impl Notices {
     }
 
     fn has_timed_notice(&self) -> bool {
-        !self.notice.stays && !self.notice.view.title.is_empty()
+        self.progress.is_none() && !self.notice.stays && !self.notice.view.title.is_empty()
     }
 }
 

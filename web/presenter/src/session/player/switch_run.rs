@@ -124,7 +124,7 @@ impl Player {
         self.announcer = Announcer::default();
     }
 
-    /// Shows a run at the moment at which the user has left it, and pauses.
+    /// Shows a run that the user has left, and pauses. A simulation has yet to be replayed.
     pub(in crate::session) fn resume(&mut self, run: ActiveRun, speed: f64) {
         self.swap_run(run);
         self.breakpoints = Breakpoints::default();
@@ -208,6 +208,7 @@ impl Player {
         run.id = self.last_run_id;
         self.notices.dismiss();
         self.notices.clear_refusal();
+        self.notices.set_progress(None);
         self.stage.clear_fading();
         self.stage.sites.clone_from(&run.sites);
         self.stage.measure(run.world());

@@ -4,8 +4,9 @@ mod as_scenario;
 mod branch_summary;
 mod history;
 mod moves;
+mod replay;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -24,8 +25,10 @@ use mini_raft_course::what_if::safety::log_guarantees_hold;
 pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
 use self::history::{EventHistory, first_wanted};
+use self::replay::Replay;
 use super::counterexample::Case;
 use super::course::{CardCopy, LessonBookmark};
+use super::player::CatchUp;
 use super::replaced_runs::ReplacedRuns;
 use crate::analysis::Analysis;
 use crate::analysis::series::WholePast;
@@ -82,6 +85,9 @@ pub struct ActiveRun {
     pub(super) replaced: ReplacedRuns,
     /// How many actions Redo brings back in this run before it goes on to a later one.
     pub(super) undo_count: usize,
+    /// Where the run is going, and what waits until it is there.
+    pub(super) catch_up: CatchUp,
+    replay: Option<Box<Replay>>,
     branches: Branches,
     history: EventHistory,
     /// Events that are not in the history yet. The buffer is reused, to avoid allocations.
@@ -116,6 +122,8 @@ impl ActiveRun {
             counterexample: None,
             replaced: ReplacedRuns::default(),
             undo_count: 0,
+            catch_up: CatchUp::default(),
+            replay: None,
             branches: Branches::new(timeline),
             history: EventHistory::default(),
             pending: events,
@@ -163,24 +171,6 @@ impl ActiveRun {
             history: EventHistory::new(BranchSummary::new(faq_entry)),
             ..ActiveRun::new(scenario, timeline, events)
         }
-    }
-
-    /// Returns this run with the branches that [`Branches::save`] has written, each with at most so many events.
-    /// [`ActiveRun::enter_branch`] must follow.
-    pub(super) fn restored(
-        self,
-        scenario: Scenario,
-        seed: u64,
-        saved: &str,
-        events_max: u64,
-    ) -> Option<ActiveRun> {
-        let setup = Setup { seed, ..scenario.setup.clone() };
-        let mut summaries: BTreeMap<BranchId, BranchSummary> = BTreeMap::new();
-        let branches = self.branches.restore(&setup, saved, events_max, |branch, event| {
-            summaries.entry(branch).or_insert_with(|| BranchSummary::new(self.faq_entry)).observe(event);
-        })?;
-        let history = EventHistory::of_branches(summaries.into_iter().collect());
-        Some(ActiveRun { scenario, seed, branches, history, pending: Vec::new(), ..self })
     }
 
     /// A number that no other run of the session has.

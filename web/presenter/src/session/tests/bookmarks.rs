@@ -233,10 +233,11 @@ fn a_run_that_is_too_long_to_play_again_keeps_its_later_steps() {
     let (mut session, leader) = led();
     session.update(ClusterMsg::Crash(leader));
     let (setup, saved) = (session.world().setup(), session.run().branches().save());
-    let restored = session.run().branches().restore(setup, &saved, 10, |_, _| ()).expect("it was saved");
+    let mut restoration = session.run().branches().restore(setup, &saved, 10).expect("it was saved");
+    let restored = restoration.advance(|_, _| ()).expect("ten events are one part");
     assert!(restored.timeline().end() < session.now());
     assert_eq!(restored.timeline().journal(), session.run().timeline().journal());
-    assert!(session.run().branches().restore(setup, "{}", 10, |_, _| ()).is_none());
+    assert!(session.run().branches().restore(setup, "{}", 10).is_none());
 }
 
 #[test]

@@ -85,7 +85,7 @@ fn every_rule_breaks_at_the_next_event() {
         let case = session.counterexample().unwrap_or_else(|| panic!("{rule} has a counterexample"));
         assert_eq!(case.rules, [*rule]);
         assert!(
-            case.with_all_rules.present().checks().broken().is_empty(),
+            case.with_all_rules().present().checks().broken().is_empty(),
             "{rule}: with the rule, something breaks"
         );
         assert!(!session.player.is_playing() && !is_broken(&session), "{rule}");

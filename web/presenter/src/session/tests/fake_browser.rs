@@ -46,6 +46,8 @@ pub(super) struct FakeBrowser {
     pub(super) storage: FakeStorage,
     pub(super) forbids_storage: bool,
     pub(super) is_frame: bool,
+    /// Whether each frame has time for only one part of a long way.
+    pub(super) is_slow: bool,
     /// The progress in the course.
     pub(super) progress: String,
     /// The messages for the next frame.
@@ -156,7 +158,9 @@ impl Tab {
         self.navigation.follow_browser(&mut self.session);
         let msgs = std::mem::take(&mut self.browser().msgs);
         self.navigation.update_session(&mut self.session, msgs);
+        self.session.catch_up(|| self.navigation.browser.is_slow);
         self.session.read_recording(|| false);
+        self.session.write_event_file(|| false);
         self.session.advance(wall_ms, || false);
         self.navigation.follow_session(&mut self.session);
         // The card of a lesson keeps the address at its step.
@@ -220,6 +224,11 @@ impl Tab {
         }
         assert_eq!(self.browser().entries.len(), count, "the page has changed the history during Back");
         true
+    }
+
+    /// Does what the timer does that saves changes.
+    pub(super) fn save_changes(&mut self) {
+        self.navigation.save_changes(&mut self.session);
     }
 
     /// Does what the page does when it is hidden.

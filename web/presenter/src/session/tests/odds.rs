@@ -43,10 +43,7 @@ fn an_opened_future_is_the_one_that_was_counted() {
         session.update(OddsMsg::Open(future.seed));
         assert!(session.now() <= asked_at + Micros(1) && session.world().leader().is_none());
         let led_at = asked_at + future.led_after.expect("three seconds are enough");
-        session
-            .player
-            .run
-            .edit(|branches, _| branches.seek(Micros(led_at.0 - 1), &mut Vec::new()));
+        session.player.run.edit(|branches, _| branches.seek(Micros(led_at.0 - 1), &mut Vec::new()));
         assert!(session.world().leader().is_none(), "{future:?}");
         session.player.run.edit(|branches, _| branches.seek(led_at, &mut Vec::new()));
         assert!(session.world().leader().is_some(), "{future:?}");
