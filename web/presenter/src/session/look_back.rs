@@ -2,13 +2,13 @@
 
 use mini_raft_core::time::Micros;
 
-use super::{NoticeView, PageSession, Tone};
-use crate::msg::{Msg, PlaybackMsg};
-use crate::tr;
+use super::{NoticeView, PageSession, Tone, moves_forward};
+use crate::msg::{Follow, Msg, OddsMsg, PlaybackMsg, SelectionMsg};
+use crate::{text, tr};
 
 impl PageSession {
     /// Returns the moment of the question that waits for its answer, if the run is at an earlier one.
-    pub(super) fn moment_of_question_ahead(&self) -> Option<Micros> {
+    fn moment_of_question_ahead(&self) -> Option<Micros> {
         let moment = self.moment_of_question()?;
         let present = self.run().present();
         // Several events can share the question's microsecond.
@@ -17,14 +17,18 @@ impl PageSession {
     }
 
     /// Handles a message that moves the run forward, but stops at the question's moment. Whatever names neither a step
-    /// nor an earlier moment leads straight there.
-    pub(super) fn go_towards_question(&mut self, msg: &Msg, moment: Micros) {
+    /// nor an earlier moment leads straight there. Returns false for other messages, and if no question is ahead.
+    pub(super) fn go_towards_question(&mut self, msg: &Msg) -> bool {
+        if !moves_forward(msg) {
+            return false;
+        }
+        let Some(moment) = self.moment_of_question_ahead() else { return false };
         let target = match msg {
             Msg::Playback(PlaybackMsg::RunTo { at_us }) => moment.min(Micros(*at_us)),
             Msg::Playback(PlaybackMsg::StepForward) if self.has_event_until(moment) => {
                 self.player.update(PlaybackMsg::StepForward);
                 if self.has_event_until(moment) {
-                    return;
+                    return true;
                 }
                 // The question may come a little after its last event.
                 moment
@@ -33,6 +37,39 @@ impl PageSession {
         };
         self.player.go_to(target);
         self.player.announce_moment();
+        true
+    }
+
+    /// Refuses a message that would give away the answer to the open question. Returns whether this is one.
+    pub(super) fn refuse_to_reveal_answer(&mut self, msg: &Msg) -> bool {
+        let Some(open) = self.course.lesson_of(self.run()) else { return false };
+        let is_refused = match msg {
+            Msg::Selection(SelectionMsg::Follow(Follow::Cause | Follow::Field(_)))
+            | Msg::Odds(OddsMsg::Start) => open.attempt.is_unanswered(),
+            _ => moves_forward(msg) && open.attempt.waits_for_answer(),
+        };
+        if is_refused {
+            self.player.notices.refuse(text::lesson::ANSWER_FIRST.get());
+        }
+        is_refused
+    }
+
+    /// Refuses a message that would change the cluster about which a question asks. Returns whether this is one.
+    pub(super) fn refuse_to_change_question(&mut self, msg: &Msg) -> bool {
+        use crate::msg::BranchMsg::{LeaveOut, LeaveOutRest, Redo, Switch, Undo};
+        let changes_cluster = matches!(
+            msg,
+            Msg::Cluster(_)
+                | Msg::MenuKey { .. }
+                | Msg::Branch(Undo | Redo | Switch(_) | LeaveOut(_) | LeaveOutRest)
+                | Msg::Odds(OddsMsg::Open(_))
+        );
+        let is_refused = changes_cluster
+            && self.course.lesson_of(self.run()).is_some_and(|open| open.attempt.waits_for_answer());
+        if is_refused {
+            self.player.notices.refuse(text::lesson::CLUSTER_OF_QUESTION.get());
+        }
+        is_refused
     }
 
     /// Says that the picture is not the question's, for as long as that is so.

@@ -1,7 +1,8 @@
 //! The session: the run on the screen, and how the user views it. It is plain data outside the reactive graph.
 //!
-//! Each field of [`PageSession`] is a part that owns its state. [`PageSession::update`] routes a message to its part,
-//! which moves the run through the [`Player`]. The session then passes the player's changes on to the other parts.
+//! Each field of [`PageSession`] is a part that owns its state. [`PageSession::update`] offers a message to the
+//! `INTERCEPTORS`, and otherwise routes it to its part, which moves the run through the [`Player`]. The session then
+//! passes the player's changes on to the other parts.
 //!
 //! What concerns several parts is here, in `cluster` (faults and requests), `by_hand` (moves), `open` (files and links),
 //! `go` (from place to place), `replaced_runs` (Undo after *Start over*), `navigation` (reload and Back),
@@ -77,11 +78,27 @@ use self::settings::settings_view;
 pub use self::share::{EventFiles, FilePart, PageFile, ShareView};
 pub use self::view_options::ViewOptions;
 use crate::msg::{
-    Comparison, CourseMsg, Direction, Embedding, Follow, LiveMsg, Msg, OddsMsg, PageView, PlaybackMsg,
-    Projector, Regions, Selection, SelectionMsg, TypedSettings,
+    Comparison, CourseMsg, Direction, Embedding, LiveMsg, Msg, OddsMsg, PageView, PlaybackMsg, Projector,
+    Regions, Selection, SelectionMsg, TypedSettings,
 };
 use crate::stage_layout::geometry::VisitorSeat;
-use crate::text;
+
+/// The functions that may take a message before it reaches its part, in the order in which they are asked. The first one
+/// that returns true has dealt with it. So whatever holds a message back comes before whatever gives it another meaning.
+const INTERCEPTORS: [fn(&mut PageSession, &Msg) -> bool; 8] = [
+    // The others look at the present moment, which a run lacks while it catches up.
+    PageSession::keep_until_caught_up,
+    // Up to the moment of a question, a move forward reveals nothing, so it is not refused.
+    PageSession::go_towards_question,
+    PageSession::refuse_to_reveal_answer,
+    PageSession::refuse_to_change_question,
+    // This may begin a task again. The message is then for the new run.
+    PageSession::use_typed_timers,
+    PageSession::steer_message_log,
+    // If Undo leads to another run, it does so in a run by hand too.
+    PageSession::steer_between_runs,
+    PageSession::steer_by_hand,
+];
 
 /// The run on the screen, and how the user views it. Panels read its parts, but change them only by messages: they
 /// never get a mutable reference.
@@ -168,9 +185,6 @@ impl PageSession {
     pub fn update(&mut self, msg: impl Into<Msg>) {
         use PlaybackMsg::{Play, SkipAhead, StepBack, StepForward, TogglePlay};
         let msg = msg.into();
-        if self.keep_until_caught_up(&msg) {
-            return;
-        }
         let view = self.view();
         self.player.revision += 1;
         // A watched cluster sends messages all the time. They must not prolong the time for which a refusal is shown.
@@ -187,17 +201,7 @@ impl PageSession {
             self.release_story();
         }
         let closes_strip = self.closes_strip(&msg);
-        if moves_forward(&msg)
-            && let Some(moment) = self.moment_of_question_ahead()
-        {
-            self.go_towards_question(&msg, moment);
-        } else if self.would_reveal_answer(&msg) {
-            self.player.notices.refuse(text::lesson::ANSWER_FIRST.get());
-        } else if self.would_change_question(&msg) {
-            self.player.notices.refuse(text::lesson::CLUSTER_OF_QUESTION.get());
-        } else if self.use_typed_timers(&msg) {
-            self.handle(msg);
-        }
+        self.handle(msg);
         if closes_strip {
             self.close_strip();
         }
@@ -297,7 +301,7 @@ impl PageSession {
         self.announce_kept_run(view);
     }
 
-    /// Handles a message that is allowed, and notes if it changes the run. A lesson makes its own steps while the run
+    /// Finds who takes a message, and notes if it changes the run. A lesson makes its own steps while the run
     /// plays, so they do not count.
     fn handle(&mut self, msg: Msg) {
         let run_id = self.run().id();
@@ -307,9 +311,7 @@ impl PageSession {
         let makes_own_moves = !matches!(msg, Msg::Branch(_));
         let pauses_by_undo = is_undo_or_redo(&msg) && self.player.playback.is_meant_to_play();
         let intervenes = is_intervention(&msg);
-        let is_handled =
-            self.steer_message_log(&msg) || self.steer_between_runs(&msg) || self.steer_by_hand(&msg);
-        if !is_handled {
+        if !INTERCEPTORS.iter().any(|intercept| intercept(self, &msg)) {
             self.route(msg);
         }
         if intervenes {
@@ -427,30 +429,6 @@ impl PageSession {
             }
             Msg::WorkerOutput(part) => self.odds.on_worker_output(&part),
         }
-    }
-
-    /// Whether this message would give away the answer to the open question of a lesson.
-    fn would_reveal_answer(&self, msg: &Msg) -> bool {
-        let Some(open) = self.course.lesson_of(self.run()) else { return false };
-        match msg {
-            Msg::Selection(SelectionMsg::Follow(Follow::Cause | Follow::Field(_)))
-            | Msg::Odds(OddsMsg::Start) => open.attempt.is_unanswered(),
-            _ => moves_forward(msg) && open.attempt.waits_for_answer(),
-        }
-    }
-
-    /// Whether this message would change the cluster about which a question offers its choices.
-    fn would_change_question(&self, msg: &Msg) -> bool {
-        use crate::msg::BranchMsg::{LeaveOut, LeaveOutRest, Redo, Switch, Undo};
-        let changes_cluster = matches!(
-            msg,
-            Msg::Cluster(_)
-                | Msg::MenuKey { .. }
-                | Msg::Branch(Undo | Redo | Switch(_) | LeaveOut(_) | LeaveOutRest)
-                | Msg::Odds(OddsMsg::Open(_))
-        );
-        changes_cluster
-            && self.course.lesson_of(self.run()).is_some_and(|open| open.attempt.waits_for_answer())
     }
 
     /// Tells the other parts what the player has done.

@@ -85,10 +85,10 @@ impl SettingsView {
 
 impl PageSession {
     /// If this message lets a task go on whose fields show other timers than its run has, first begins the task with
-    /// those. Returns false if they are invalid, so that the run must wait.
+    /// those. Returns true if they are invalid, so that the message must not go on.
     pub(super) fn use_typed_timers(&mut self, msg: &Msg) -> bool {
-        let Some(typed) = &self.typed_timers else { return true };
-        let Some(open) = self.course.lesson_of(self.run()) else { return true };
+        let Some(typed) = &self.typed_timers else { return false };
+        let Some(open) = self.course.lesson_of(self.run()) else { return false };
         let has_fields = self
             .course
             .parts()
@@ -97,18 +97,18 @@ impl PageSession {
         let waits_to_play =
             !self.player.is_playing() && open.attempt.action(self.run().present()) == Action::Play;
         if !has_fields || !goes_on || !waits_to_play {
-            return true;
+            return false;
         }
         let in_use = settings_view(&self.run().scenario);
         if *typed == in_use.typed {
             // The student may have corrected an error.
             self.settings = in_use;
-            return true;
+            return false;
         }
         let old_run = self.run().id();
-        self.handle(Msg::ApplySettings(typed.clone()));
+        self.route(Msg::ApplySettings(typed.clone()));
         self.propagate();
-        self.run().id() != old_run
+        self.run().id() == old_run
     }
 }
 

@@ -72,8 +72,9 @@ use mini_raft_course::progress::LessonProgress;
 
 use super::player::SLICE;
 use super::*;
-use crate::msg::{ClusterMsg, Direction, LibraryMsg, MemberChange, Msg, PlaybackMsg, SelectionMsg};
+use crate::msg::{ClusterMsg, Direction, Follow, LibraryMsg, MemberChange, Msg, PlaybackMsg, SelectionMsg};
 use crate::stage_layout::messages_in_flight::Motion;
+use crate::text;
 
 /// The duration of a frame at 60 frames a second, in milliseconds.
 const FRAME_MS: f64 = 1_000.0 / 60.0;
