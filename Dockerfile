@@ -12,7 +12,7 @@
 # The same version as in rust-toolchain.toml; otherwise rustup would download that one too.
 FROM rust:1.95.0-bookworm AS build
 SHELL ["/bin/bash", "-euo", "pipefail", "-c"]
-# The smallest page needs wasm-opt, which comes from npm. With musl the binary needs no system library.
+# The smallest page needs wasm-opt and a decoder for xz, which come from npm. With musl the binary needs no system library.
 # hadolint ignore=DL3008
 RUN apt-get update \
     && apt-get install --no-install-recommends --yes musl-tools nodejs npm \

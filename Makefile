@@ -313,7 +313,7 @@ bench-server: ## Measure five real nodes over HTTP with h2load, and compare them
 optimised-test: ## Build the page as it is published, in target/optimised, and test its main parts in Chromium, Firefox and WebKit
 	@scripts/setup.sh build browser other-browsers e2e
 	$(RUN) $(PAGE) build target/optimised
-	MINI_RAFT_PAGE=target/optimised $(BROWSER_TESTS) $(OTHER_BROWSERS) tests/e2e/{smoke,first-visit,figure8,odds,offline,one-file}.test.mjs
+	MINI_RAFT_PAGE=target/optimised $(BROWSER_TESTS) $(OTHER_BROWSERS) tests/e2e/{smoke,first-visit,figure8,odds,offline,packed,one-file}.test.mjs
 
 .PHONY: install-test
 install-test: ## Test `cargo install --git` of both programs, and a packed program from an empty folder

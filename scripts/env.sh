@@ -28,15 +28,13 @@ RUFF_VERSION=0.17.8
 ACTIONLINT_VERSION=1.7.12
 # Only for systems whose own Node.js is older than 20.10.
 NODE_VERSION=22.23.3
-npm_version() { sed -n "s/^ *\"$1\": \"\([0-9.]*\)\".*/\1/p" "$MINI_RAFT_ROOT/scripts/tools/package.json"; }
-BINARYEN_VERSION=$(npm_version binaryen)
 
-# Returns whether a tool is installed in exactly this version. "132.0.0" also matches a tool that prints "version 132".
+# Returns whether a tool is installed in exactly this version.
 has_version() {
     local said
     said=$("$1" --version 2>/dev/null) || return 1
     case " ${said//$'\n'/ } " in
-        *" $2 "* | *" ${2%.0.0} "*) return 0 ;;
+        *" $2 "*) return 0 ;;
         *) return 1 ;;
     esac
 }

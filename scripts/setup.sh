@@ -43,7 +43,7 @@ main() {
         case $part in
             rust) need_rust ;;
             unit) need_rust; want_iproute2; want_go; want_python; want_http_tools ;;
-            build) need_rust; need_node; need_wasm_opt ;;
+            build) need_rust; need_node; need_page_tools ;;
             trunk) need_rust; need_wasm_bindgen; need_trunk ;;
             wasm-test) need_rust; need_wasm_bindgen ;;
             chromium) need_chromium ;;
@@ -286,9 +286,8 @@ want_linter() {
 
 # --- npm -------------------------------------------------------------------------------------------------
 
-need_wasm_opt() {
-    has_version wasm-opt "$BINARYEN_VERSION" && return
-    need_npm_packages "$root/scripts/tools" "$TOOLS/npm" "wasm-opt" 10
+need_page_tools() {
+    need_npm_packages "$root/scripts/tools" "$TOOLS/npm" "wasm-opt and the page's decoder for xz" 10
 }
 
 need_javascript_linters() {

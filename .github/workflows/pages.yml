@@ -46,7 +46,7 @@ jobs:
       - name: Test in Chromium
         env:
           MINI_RAFT_CHROMIUM: /usr/bin/google-chrome
-        run: make e2e E2E="$(echo tests/e2e/{essentials,smoke,first-visit,loading-animation,answer-pages,offline,host-addresses,one-file}.test.mjs)"
+        run: make e2e E2E="$(echo tests/e2e/{essentials,smoke,first-visit,loading-animation,answer-pages,offline,packed,host-addresses,one-file}.test.mjs)"
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
           path: dist

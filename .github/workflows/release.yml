@@ -64,6 +64,10 @@ jobs:
         run: |
           source scripts/env.sh
           cargo install --locked --debug --version "$TRUNK_VERSION" trunk
+          # The page gets its packed program only if the decoder is there.
+          mkdir -p .tools/npm
+          cp scripts/tools/{package.json,package-lock.json,.npmrc} .tools/npm/
+          (cd .tools/npm && npm ci --ignore-scripts --no-audit --no-fund)
           trunk build --release --locked
           cargo build --profile dist --locked -p mini-raft-server --target "$TARGET"
           scripts/package.sh "target/$TARGET/dist/mini-raft.exe" "mini-raft-$TARGET"

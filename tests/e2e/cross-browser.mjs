@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 
-import { serveSite } from "./static-server.mjs";
+import { PROGRAM_FILE, serveSite } from "./static-server.mjs";
 import { TIMEOUT_MS } from "./wait.mjs";
 
 /** Keys in WebDriver. */
@@ -123,7 +123,7 @@ async function showsPlayAndLearn(page) {
 
 /** The host stalls the program, so the recorded beginning of Play goes on to its end. */
 async function playsAnimation(page) {
-  const site = await serveSite({ withholds: ".wasm" });
+  const site = await serveSite({ withholds: PROGRAM_FILE });
   try {
     await page.visit(site.url);
     await page.until("a timer runs down", () => document.querySelector(".loading-timer path")?.transform.animVal[0]?.angle > 0);
@@ -221,6 +221,8 @@ async function worksOffline(page, site) {
     navigator.serviceWorker.getRegistration().then((found) => (window.isKept = found?.active?.state === "activated"));
     return window.isKept;
   });
+  // If unpacking failed, the page would start from a second download.
+  assert.equal(site.requests.filter((path) => PROGRAM_FILE.test(path)).length, 1);
   await site.close();
   await page.open(site.url);
   // The other parts need a host.

@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 
 import { AFTER_ELECTION, becomes, leader, openTools, pause } from "./page-actions.mjs";
 import { eventually, pageTest } from "./harness.mjs";
-import { DIST } from "./static-server.mjs";
+import { DIST, PROGRAM_FILE } from "./static-server.mjs";
 
 /** A screen so low that the ring is out of view when its buttons are at the top. */
 const LOW_PHONE = { viewport: { width: 390, height: 480 }, hasTouch: true, isMobile: true };
@@ -18,7 +18,7 @@ pageTest("An old browser gets a list of supported versions instead of the page",
   page.on("request", (request) => requests.push(request.url()));
   await page.goto(url);
   await page.getByText("Open the link in another browser: Chrome or Edge 114, Firefox 128, Safari 17").waitFor();
-  assert.deepEqual(requests.filter((request) => request.endsWith(".wasm")), [], "it does not download the program");
+  assert.deepEqual(requests.filter((request) => PROGRAM_FILE.test(request)), [], "it does not download the program");
   assert.equal(await page.locator(".page, svg").count(), 0);
 });
 

@@ -7,7 +7,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 
 import { eventually, pageTest } from "./harness.mjs";
-import { DIST } from "./static-server.mjs";
+import { DIST, PROGRAM_FILE } from "./static-server.mjs";
 
 const WASM = (await readdir(DIST)).find((name) => name.endsWith(".wasm"));
 const PROGRAM = await readFile(join(DIST, WASM));
@@ -15,17 +15,20 @@ const PROGRAM = await readFile(join(DIST, WASM));
 const CACHED_BYTES_MAX = 6_553_600;
 const PAUSED = "#s=default&t=1000000&embed=stage";
 /** The browser logs a download that breaks off, even if the page then starts. */
-const BREAKS_OFF = { open: false, allow: [/^other host: http:\/\/127\.0\.0\.1:/, /net::ERR_/] };
+const BREAKS_OFF = { open: false, allow: [/^other host: http:\/\/127\.0\.0\.1:/, /net::ERR_/, /\b404\b/] };
 
 /**
  * Runs `body` with the address of a host that has the files of `site`, and a page `two-frames`. `sendProgram` writes
- * the body of each response for the program. A route of Playwright would turn the browser's cache off.
+ * the body of each response for the program. A route of Playwright would turn the browser's cache off. The host lacks the
+ * packed program, which packed.test.mjs tests.
  */
 async function withHost(site, sendProgram, body) {
   const server = createServer(async (request, response) => {
     if (request.url.endsWith(WASM)) {
       response.writeHead(200, { "content-type": "application/wasm", "cache-control": "max-age=600" });
       sendProgram(response);
+    } else if (request.url.endsWith(".xz")) {
+      response.writeHead(404).end();
     } else if (request.url === "/two-frames") {
       response.writeHead(200, { "content-type": "text/html" });
       response.end(`<!doctype html><link rel=icon href=data:,>${`<iframe src="./${PAUSED}"></iframe>`.repeat(2)}`);
@@ -117,7 +120,7 @@ pageTest("Scripts of a host or an extension may fail while the page starts", { o
   });
   let arrive;
   const arrived = new Promise((resolve) => (arrive = resolve));
-  await page.route(/\.wasm$/, (route) => arrived.then(() => route.continue()));
+  await page.route(PROGRAM_FILE, (route) => arrived.then(() => route.continue()));
   const rejected = page.waitForEvent("pageerror", (error) => error.message === "rejected on purpose");
   await page.goto(url + PAUSED);
   await rejected;

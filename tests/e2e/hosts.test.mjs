@@ -11,7 +11,9 @@ const WASM = (await readdir(DIST)).find((name) => name.endsWith(".wasm"));
 const SCRIPT = (await readdir(DIST)).find((name) => /^mini-raft-web.*\.js$/.test(name));
 const PROGRAM = await readFile(join(DIST, WASM));
 const INDEX = await readFile(join(DIST, "index.html"));
-const FAILING = { open: false, serviceWorkers: "allow", allow: [/^other host: http:\/\/127\.0\.0\.1:/, /ERR_|WebAssembly|^exception: |module script/] };
+const FAILING = { open: false, serviceWorkers: "allow", allow: [/^other host: http:\/\/127\.0\.0\.1:/, /ERR_|WebAssembly|^exception: |module script/, /\b404\b/] };
+/** A host without the packed program, so that the page asks for the plain one. */
+const PLAIN_HOST = { lasting: true, lacks: /\.xz$/ };
 
 const starts = (page) => page.locator("[data-clock]").waitFor();
 
@@ -25,7 +27,7 @@ for (const [what, file, body, ending] of [
   ["the page in place of a script", SCRIPT, INDEX, ".html"],
 ]) {
   pageTest(`After a host has once sent ${what}, the page starts again, and works offline`, FAILING, async ({ page }) => {
-    const site = await serveSite({ lasting: true });
+    const site = await serveSite(PLAIN_HOST);
     try {
       site.answerOnce(file, body, ending);
       await page.goto(site.url);
@@ -42,7 +44,7 @@ for (const [what, file, body, ending] of [
 }
 
 pageTest("Without a service worker, the browser's own cache forgets a program that does not start", { ...FAILING, serviceWorkers: "block" }, async ({ page }) => {
-  const site = await serveSite({ lasting: true });
+  const site = await serveSite(PLAIN_HOST);
   try {
     site.answerOnce(WASM, INDEX, ".html");
     const isProgram = async (request) => request.url().endsWith(WASM) && (await request.sizes()).responseBodySize >= PROGRAM.length;

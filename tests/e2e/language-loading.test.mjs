@@ -9,7 +9,7 @@ import { after } from "node:test";
 import { pathToFileURL } from "node:url";
 
 import { eventually, eventuallyAsync, pageTest } from "./harness.mjs";
-import { DIST, serveSite } from "./static-server.mjs";
+import { DIST, PROGRAM_FILE, serveSite } from "./static-server.mjs";
 
 const FILES = await readdir(DIST);
 const CATALOGUE = FILES.find((name) => name.startsWith("language-zh-Hans-") && name.endsWith(".json"));
@@ -91,7 +91,7 @@ pageTest("A link's language comes before the remembered one", NO_WORKER, async (
 
 for (const fragment of ["#lang=zh-Hans", "#lang=zh-Hans&view=play"]) {
   pageTest(`At ${fragment}, the loading screen plays and shows no English`, { ...NO_WORKER, firstVisit: true }, async ({ page, url }) => {
-    const [program, language] = [await holdBack(page, /\.wasm$/), await holdBack(page, /\/language-/)];
+    const [program, language] = [await holdBack(page, PROGRAM_FILE), await holdBack(page, /\/language-/)];
     await page.goto(url + fragment);
     await page.locator(".loading-animation").waitFor();
     assert.doesNotMatch(await page.locator("#start-status").innerText(), /\w/);
@@ -107,7 +107,7 @@ for (const fragment of ["#lang=zh-Hans", "#lang=zh-Hans&view=play"]) {
 }
 
 pageTest("A page that cannot start says so in its language", { ...NO_WORKER, allow: [/ERR_|^exception: /] }, async ({ page, url }) => {
-  await page.route(/\.wasm$/, (route) => route.abort());
+  await page.route(PROGRAM_FILE, (route) => route.abort());
   await page.goto(`${url}#lang=zh-Hans`);
   await page.getByText(chinese("The page could not start.")).waitFor();
 });
@@ -198,7 +198,7 @@ pageTest("A new version keeps the language that an earlier visit has wanted", OW
     await page.goto(`${site.url}#lang=zh-Hans`);
     await isKept(page, site.url + CATALOGUE);
 
-    await cp(join(host, wasm), join(host, next.wasm));
+    for (const name of FILES.filter((name) => PROGRAM_FILE.test(name))) await cp(join(host, name), join(host, name.replace(wasm, next.wasm)));
     await writeFile(join(host, next.catalogue), next.text);
     for (const file of ["index.html", "sw.js"].map((name) => join(host, name))) {
       const text = (await readFile(file, "utf8")).replaceAll(wasm, next.wasm).replace(/FINGERPRINT = "\w+"/, 'FINGERPRINT = "next"');

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 import { becomes, frame, leader, time } from "./page-actions.mjs";
+import { PROGRAM_FILE } from "./static-server.mjs";
 
 const FIRST = { open: false, firstVisit: true };
 
@@ -11,7 +12,7 @@ const FIRST = { open: false, firstVisit: true };
 async function withoutProgram(page, url) {
   let arrive;
   const arrived = new Promise((resolve) => (arrive = resolve));
-  await page.route(/\.wasm$/, (route) => arrived.then(() => route.continue()));
+  await page.route(PROGRAM_FILE, (route) => arrived.then(() => route.continue()));
   await page.goto(url);
   // The page decides when it knows who serves it.
   await page.evaluate(() => window.firstRequest.response.then(() => {}));
@@ -110,7 +111,7 @@ pageTest("A tap on a server that the link's run does not have opens no menu", PH
 });
 
 pageTest("A reload, which restores the visitor's run, shows no animation", { ...FIRST, open: true }, async ({ page }) => {
-  await page.route(/\.wasm$/, () => {});
+  await page.route(PROGRAM_FILE, () => {});
   await page.reload();
   await page.evaluate(() => window.firstRequest.response.then(() => {}));
   assert.equal(await page.locator(".loading-animation").count(), 0);

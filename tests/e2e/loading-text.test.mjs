@@ -5,7 +5,7 @@ import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 
 import { accessibilityFindings, pageTest } from "./harness.mjs";
-import { DIST } from "./static-server.mjs";
+import { DIST, PROGRAM_FILE } from "./static-server.mjs";
 
 const FIRST = { open: false, firstVisit: true };
 const WHAT_RAFT_IS = /^Servers can fail, so Raft keeps the same data/;
@@ -28,7 +28,7 @@ const reading = (page) => page.locator(".loading-reading");
 async function withoutProgram(page, url) {
   let arrive;
   const arrived = new Promise((resolve) => (arrive = resolve));
-  await page.route(/\.wasm$/, (route) => arrived.then(() => route.continue()));
+  await page.route(PROGRAM_FILE, (route) => arrived.then(() => route.continue()));
   await page.goto("about:blank");
   await page.goto(url);
   await page.evaluate(() => window.firstRequest.response.then(() => {}));

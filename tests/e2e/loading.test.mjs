@@ -9,20 +9,23 @@ import { join } from "node:path";
 import { constants, createGzip } from "node:zlib";
 
 import { accessibilityFindings, eventually, eventuallyAsync, pageTest } from "./harness.mjs";
-import { DIST, serveSite } from "./static-server.mjs";
+import { DIST, PROGRAM_FILE, serveSite } from "./static-server.mjs";
 
-const WASM = (await readdir(DIST)).find((name) => name.endsWith(".wasm"));
+/** The plain program, and the packed one if the page has it. */
+const PROGRAMS = (await readdir(DIST)).filter((name) => PROGRAM_FILE.test(name)).sort();
+const [WASM] = PROGRAMS;
 /** These tests start servers of their own. */
 const OWN_SERVER = /^other host: http:\/\/127\.0\.0\.1:/;
 
 // The second download fails too, because the server is gone by then.
-const broken = { open: false, allow: [OWN_SERVER, /ERR_/, /^exception: TypeError: Failed to fetch/] };
+const broken = { open: false, allow: [OWN_SERVER, /ERR_/, /\b404\b/, /^exception: TypeError: Failed to fetch/] };
 
 pageTest("The page shows how much of a compressed program has arrived, and what to do if the rest does not", broken, async (given) => {
   const { page, site } = given;
   const wasm = await readFile(join(DIST, WASM));
-  // Sends the first quarter of the program, and no more.
+  // Sends the first quarter of the plain program, and no more.
   const server = createServer(async (request, response) => {
+    if (request.url.endsWith(".xz")) return void response.writeHead(404).end();
     if (request.url.endsWith(WASM)) {
       response.writeHead(200, { "content-type": "application/wasm", "content-encoding": "gzip" });
       const gzip = createGzip({ level: 1, flush: constants.Z_SYNC_FLUSH });
@@ -63,7 +66,7 @@ pageTest("A new version is downloaded once, and then works offline", update, asy
     await visit();
     await page.evaluate(() => navigator.serviceWorker.ready);
 
-    await rename(join(folder, WASM), join(folder, next));
+    for (const name of PROGRAMS) await rename(join(folder, name), join(folder, name.replace(WASM, next)));
     for (const file of ["index.html", "sw.js"].map((name) => join(folder, name))) {
       const text = await readFile(file, "utf8");
       await writeFile(file, text.replaceAll(WASM, next).replace(/FINGERPRINT = "\w+"/, 'FINGERPRINT = "next"'));
@@ -78,8 +81,9 @@ pageTest("A new version is downloaded once, and then works offline", update, asy
     await site.close();
     await rm(folder, { recursive: true });
   }
-  const downloads = site.requests.filter((path) => path.endsWith(".wasm")).map((path) => path.split("/").at(-1));
-  assert.deepEqual(downloads, [WASM, next]);
+  const downloads = site.requests.filter((path) => PROGRAM_FILE.test(path)).map((path) => path.split("/").at(-1));
+  const smallest = PROGRAMS.at(-1);
+  assert.deepEqual(downloads, [smallest, smallest.replace(WASM, next)]);
   await visit();
   assert.ok((await page.content()).includes(next), "the old version is shown");
 });

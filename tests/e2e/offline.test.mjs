@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 
 import { eventuallyAsync, pageTest } from "./harness.mjs";
+import { PROGRAM_FILE } from "./static-server.mjs";
 
 const options = { serviceWorkers: "allow", allow: [/ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/, /\b503\b/] };
 
@@ -14,7 +15,7 @@ pageTest("After one visit, the page opens even if its server fails, does not res
     const { active } = await navigator.serviceWorker.ready;
     return active.state === "activated";
   });
-  const downloads = site.requests.filter((path) => path.endsWith(".wasm"));
+  const downloads = site.requests.filter((path) => PROGRAM_FILE.test(path));
   assert.equal(downloads.length, 1, "the page and its worker share one download of the program");
   site.fail(503);
   await openPage();

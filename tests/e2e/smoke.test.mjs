@@ -55,7 +55,7 @@ pageTest("The Content-Security-Policy blocks requests to other hosts", refused, 
 for (const part of ["js", "wasm"]) {
   const broken = { open: false, allow: [/ERR_FAILED|Failed to fetch/] };
   pageTest(`The page says that it could not start if its ${part} file does not load`, broken, async ({ page, url }) => {
-    await page.route(new RegExp(`/mini-raft-web[^/]*\\.${part}$`), (route) => route.abort("failed"));
+    await page.route(new RegExp(`/mini-raft-web[^/]*\\.${part}(\\.xz)?$`), (route) => route.abort("failed"));
     await page.goto(url);
     await page.getByText("The page could not start.").waitFor();
   });
@@ -79,7 +79,7 @@ pageTest("The harness notices errors, exceptions and missing files", { allow: [/
 
 test("All links of the page are relative", async () => {
   const html = await readFile(join(DIST, "index.html"), "utf8");
-  const links = [...html.matchAll(/\b(?:href|src|data-program)="([^"]*)"/g)].map(([, link]) => link);
+  const links = [...html.matchAll(/\b(?:href|src|data-program|data-packed|data-decoder)="([^"]*)"/g)].map(([, link]) => link);
   assert.ok(links.length > 0);
   assert.deepEqual(
     links.filter((link) => !link.startsWith("./") && !link.startsWith("#")),

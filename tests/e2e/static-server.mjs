@@ -9,6 +9,9 @@ import { gzipSync } from "node:zlib";
 /** The folder of the page that `make build` has built, or the one in `MINI_RAFT_PAGE`, such as `target/trunk`. */
 export const DIST = join(resolve(process.env.MINI_RAFT_PAGE ?? fileURLToPath(new URL("../../dist", import.meta.url))), sep);
 
+/** Matches the address of the page's program, plain or packed. */
+export const PROGRAM_FILE = /\.wasm(\.xz)?$/;
+
 const TYPES = {
   ".css": "text/css; charset=utf-8",
   ".html": "text/html; charset=utf-8",
@@ -23,7 +26,7 @@ const TYPES = {
 /**
  * Serves `folder` under `path`, on a free local port. All other paths are not found, as on a shared host.
  * It sends no cache headers, unless `lasting` lets browsers keep files with a hash in their name for ever. With `gzip`, it
- * compresses every file. `charset` is the encoding that it declares for texts. It never answers a request that ends with `withholds`.
+ * compresses every file. `charset` is the encoding that it declares for texts. It never answers a request that matches `withholds`.
  * Without `folderIndex`, the address of a folder is not found, as in an S3 bucket. With `cleanUrls`, it redirects `x.html` to
  * `x`, and `index.html` to its folder, as Cloudflare Pages does. It sends `policy` as its Content-Security-Policy. Paths that match
  * `lacks` are not found. With `login`, which is `name:password`, it asks for that login.
@@ -39,7 +42,7 @@ export async function serveSite({ folder = DIST, path = "/some/path/", gzip = fa
   const compressed = new Map();
   const wrong = new Map();
   const server = createServer(async (request, response) => {
-    if (isStalled || (withholds && request.url.endsWith(withholds))) return;
+    if (isStalled || withholds?.test(request.url)) return;
     if (failure) return void response.writeHead(failure).end("out of order");
     if (login && request.headers.authorization !== `Basic ${btoa(login)}`) {
       return void response.writeHead(401, { "www-authenticate": 'Basic realm="course"' }).end("sign in");

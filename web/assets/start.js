@@ -26,6 +26,8 @@
   var isCopyWithoutFiles = Boolean(file.program) && location.protocol === "data:";
   /** The message, if there is one: its title and its advice in English, and the reason of a crash. */
   var problem;
+  /** The ways to request the program that are still untried, the best first. Only the optimised page has a packed program. */
+  var requests = file.packed ? [fetchPackedUnlessKept, fetchPlain, fetchWithoutCache] : [fetchPlain, fetchWithoutCache];
   /** The latest attempt to download the program: see `beginDownload`. */
   var download;
   /** The part of the program that has arrived, from 0 to 1. */
@@ -138,7 +140,7 @@
       var suspect = error instanceof WebAssembly.CompileError ? file.program : module && module.href;
       if (file.program && suspect) fetch(suspect, { cache: "reload" }).then(discard).catch(function () {});
     };
-    if (file.program) download = beginDownload("default");
+    if (file.program) download = beginDownload();
     return {
       url: file.program && new URL(file.program, location.href).href,
       running: running,
@@ -155,36 +157,85 @@
     };
   }
 
-  /**
-   * Starts the program. If its download breaks off, this tries once more, without the browser's cache.
-   *
-   * Chromium lets frames and tabs that ask for the same file share one download, through its cache. In a private window,
-   * that cache takes no file above 6,553,600 bytes, and all readers but one then fail with ERR_CACHE_WRITE_FAILURE.
-   */
+  /** Starts the program. If its download fails, this tries the next of the `requests`. */
   function startFromDownload(init) {
     return init({ module_or_path: download.response }).catch(function (error) {
       return download.end.then(
         function () {
-          // The file has arrived, so a second download would not help.
+          // The file has arrived, so another download would not help.
           throw error;
         },
         function () {
-          download = beginDownload("no-store");
-          return init({ module_or_path: download.response });
+          if (requests.length === 0) throw error;
+          download = beginDownload();
+          return startFromDownload(init);
         }
       );
     });
   }
 
+  function fetchPlain() {
+    return fetch(file.program, { cache: "default" }).then(checked);
+  }
+
   /**
-   * Requests the program in this mode of the cache. Returns the promises of the `response` and of its `end`. A `copy` of
-   * the response is added when that arrives.
+   * Chromium lets frames and tabs that ask for the same file share one download, through its cache. In a private window,
+   * that cache takes no file above 6,553,600 bytes, and all readers but one then fail with ERR_CACHE_WRITE_FAILURE.
    */
-  function beginDownload(cache) {
+  function fetchWithoutCache() {
+    return fetch(file.program, { cache: "no-store" }).then(checked);
+  }
+
+  /** The offline worker keeps the plain program, which needs neither a download nor unpacking. */
+  function fetchPackedUnlessKept() {
+    return isKeptOffline().then(function (isKept) {
+      return isKept ? fetchPlain() : fetchPacked();
+    });
+  }
+
+  function isKeptOffline() {
+    var copy = Promise.resolve().then(function () {
+      return navigator.serviceWorker.controller && caches.match(file.program, { ignoreVary: true });
+    });
+    return copy.then(Boolean, function () {
+      // The browser has no service workers here, or forbids storage.
+      return false;
+    });
+  }
+
+  /** Resolves with a response that unpacks the program while it arrives (web/builder/src/pack.rs). */
+  function fetchPacked() {
+    var abort = new AbortController();
+    var packed = fetch(file.packed, { signal: abort.signal }).then(checked);
+    var decoder = new Promise(function (resolve, reject) {
+      document.head.append(Object.assign(document.createElement("script"), { src: file.decoder, onload: resolve, onerror: reject }));
+    });
+    return Promise.all([packed, decoder])
+      .then(function (arrived) {
+        var unpacked = new window["xz-decompress"].XzReadableStream(arrived[0].body);
+        return new Response(unpacked, { headers: { "content-type": "application/wasm" } });
+      })
+      .catch(function (error) {
+        // Without a decoder, this download would only slow the next one down.
+        abort.abort();
+        throw error;
+      });
+  }
+
+  function checked(response) {
+    if (!response.ok) throw new Error(response.url + ": " + response.status);
+    return response;
+  }
+
+  /**
+   * Sends the next of the `requests`. Returns the promises of the `response` and of its `end`. A `copy` of the response is
+   * added when that arrives.
+   */
+  function beginDownload() {
     var attempt = {};
+    var request = requests.shift();
     progress = 0;
-    attempt.response = fetch(file.program, { cache: cache }).then(function (response) {
-      if (!response.ok) throw new Error(file.program + ": " + response.status);
+    attempt.response = request().then(function (response) {
       attempt.copy = response.clone();
       return response;
     });

@@ -18,6 +18,7 @@ use crate::effort::Effort;
 use crate::files::{create_empty, read, write, write_named};
 use crate::finish::{Purpose, finish};
 use crate::html::{Tag, replace, tags};
+use crate::pack::add_packed_program;
 use crate::program::PROGRAM;
 use crate::repository::repository_address;
 use crate::{languages, rustflags};
@@ -37,6 +38,9 @@ impl Effort {
 /// Builds a page that may travel over a network.
 pub(crate) fn build_compressed(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
     build(root, folder, effort, Purpose::Publication)?;
+    if effort == Effort::Full {
+        add_packed_program(root, folder)?;
+    }
     compress_all(root, folder, effort)
 }
 

@@ -1,6 +1,6 @@
 //! Writes compressed copies of the page's files, so that a server need not compress while it answers.
 
-use std::path::{self, Path};
+use std::path::{self, Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 
@@ -13,20 +13,28 @@ use crate::questions::is_question_page;
 ///
 /// Brotli is smaller, but browsers accept it only over HTTPS and from localhost.
 pub(crate) fn compress_all(root: &Path, folder: &Path, effort: Effort) -> Result<()> {
-    // The compressor runs in `root`, which need not be the current folder.
-    let folder = path::absolute(folder)?;
-    let mut files = files_in(&folder)?;
+    let mut files = files_in(folder)?;
     // These pages are small and many, and some hosts limit the number of files in an upload.
-    files.retain(|file| !is_question_page(&folder, file));
+    files.retain(|file| !is_question_page(folder, file));
+    files.retain(|file| file.extension() != Some("xz".as_ref()));
     let effort = match effort {
         Effort::Quick => "quick",
         Effort::Full => "full",
     };
+    println!("compressing the page");
+    run_compressor(root, effort, &files)
+}
+
+/// Runs the program in `web/builder/compressor` in this mode.
+pub(crate) fn run_compressor(root: &Path, mode: &str, files: &[PathBuf]) -> Result<()> {
     let mut compressor = cargo(root);
     compressor.args(["run", "--locked", "--manifest-path", "web/builder/compressor/Cargo.toml"]);
     compressor.arg("--target-dir").arg(target_folder(root)?.join("tool"));
-    compressor.args(["--", effort]).args(files);
-    println!("compressing the page");
+    compressor.args(["--", mode]);
+    for file in files {
+        // The compressor runs in `root`, which need not be the current folder.
+        compressor.arg(path::absolute(file)?);
+    }
     let status = compressor.status().context("cargo does not start")?;
     ensure!(status.success(), "the page cannot be compressed: {status}");
     Ok(())

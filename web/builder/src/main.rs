@@ -21,6 +21,7 @@ mod files;
 mod finish;
 mod html;
 mod languages;
+mod pack;
 mod preview;
 mod program;
 mod questions;

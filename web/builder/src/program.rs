@@ -62,7 +62,7 @@ pub(crate) fn add_program(root: &Path, folder: &Path, repository: Option<&str>) 
 
 /// Returns the name of the program's file with this ending. The middle of the name is up to trunk: 0.21 puts the same
 /// hash into both names, and 0.22 hashes each file by itself.
-fn find_file(folder: &Path, ending: &str) -> Result<String> {
+pub(crate) fn find_file(folder: &Path, ending: &str) -> Result<String> {
     let files = files_in(folder)?;
     let names: Vec<&str> = files
         .iter()

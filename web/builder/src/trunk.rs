@@ -10,6 +10,7 @@ use crate::compress::compress_all;
 use crate::effort::Effort;
 use crate::files::{create_empty, files_in, read};
 use crate::finish::{Purpose, add_offline_script, finish, is_for_trunk_serve};
+use crate::pack::add_packed_program;
 use crate::program::add_program;
 use crate::questions::{Addresses, add_questions};
 use crate::repository::repository_address;
@@ -34,6 +35,9 @@ pub(crate) fn post_build(root: &Path) -> Result<()> {
     let is_served = is_for_trunk_serve(&read(&page.join("index.html"))?);
     let purpose = if is_served { Purpose::Development } else { Purpose::Publication };
     finish(root, &page, repository.as_deref(), purpose)?;
+    if purpose == Purpose::Publication {
+        add_packed_program(root, &page)?;
+    }
     compress_all(root, &page, Effort::Full)?;
     publish(root, &page, variable("TRUNK_DIST_DIR")?.as_ref())
 }

@@ -249,6 +249,7 @@ mod tests {
             ("sw.js", "text/javascript; charset=utf-8"),
             ("style.css", "text/css; charset=utf-8"),
             ("page_bg.wasm", "application/wasm"),
+            ("page_bg.wasm.xz", "application/x-xz"),
             ("favicon.svg", "image/svg+xml"),
             ("manifest.webmanifest", "application/manifest+json"),
         ] {
@@ -261,6 +262,7 @@ mod tests {
         for path in [
             "style-c9e1b93dc39cda5b.css",
             "mini-raft-web-55ce7e76d7b337b2_bg.wasm",
+            "mini-raft-web-55ce7e76d7b337b2_bg.wasm.xz",
             "style-9e1b93dc39cda5b.css",
             "mini-raft-web-7e76d7b337b2_bg.wasm",
         ] {
