@@ -226,6 +226,20 @@ pageTest("A run can be exported as a trace, a Rust test and a ShiViz log", AFTER
   assert.match(log, /^(?<host>\S*) (?<clock>{.*})\n(?<event>.*)/);
 });
 
+pageTest("A long trace shows its progress, is saved whole, and opens again", { fragment: "#s=default&t=60000000" }, async ({ page }) => {
+  await eventually(page, "the linked moment", () => document.querySelector("[data-clock]").dataset.timeUs === "60000000");
+  await page.evaluate(() => {
+    const look = () => (window.progress ||= document.querySelector("[data-saving]:not([hidden])")?.textContent);
+    new MutationObserver(look).observe(document.body, { subtree: true, attributeFilter: ["hidden"] });
+  });
+  const { name, text } = await saved(page, "Trace");
+  assert.match(await page.evaluate(() => window.progress), /^Saving .*\.jsonl … \d+ %$/);
+  assert.ok(text.length > 4 << 20, "the page reads it in several pieces");
+  await openScenarios(page);
+  await page.locator("[data-opens]").setInputFiles({ name, mimeType: "application/jsonl", buffer: text });
+  await page.getByText("with the same events, byte for byte").first().waitFor();
+});
+
 for (const drawing of ["Stage", "Diagram"]) {
   pageTest(`The ${drawing.toLowerCase()} is saved as SVG and as PNG`, AFTER_COMMIT, async ({ page }) => {
     await someRun(page);

@@ -36,7 +36,7 @@ pub use self::address::{
 };
 pub use self::clipboard::copy;
 pub use self::double_click::ignore_second_clicks;
-pub use self::files::{download, on_file};
+pub use self::files::{FileParts, download, on_file};
 pub use self::first_sight::FirstSight;
 pub use self::focus::{
     catch_focus, focus, focus_beside, focus_first_once_drawn, focus_in_place, focus_once_drawn,

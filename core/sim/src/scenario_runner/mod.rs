@@ -212,24 +212,6 @@ pub fn fingerprint(scenario: &Scenario) -> Summary {
     writer.end(scenario.until, &mut lines)
 }
 
-/// Whether a scenario produces the trace with this summary. Stops as soon as the run has more events than that trace.
-pub fn comes_to(scenario: &Scenario, expected: Summary) -> bool {
-    let mut events = Vec::new();
-    let mut lines = String::new();
-    let mut writer = TraceWriter::start(scenario, &mut lines);
-    let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
-    loop {
-        run.run_until(scenario.until.min(run.now() + STRIDE), &mut events);
-        for event in events.drain(..) {
-            lines.clear();
-            writer.event(&event, &mut lines);
-        }
-        if run.now() >= scenario.until || writer.summary().events > expected.events {
-            return writer.summary() == expected;
-        }
-    }
-}
-
 /// The scenario's expectations before they are checked.
 ///
 /// Each counts as unmet until then. Expected violations are checked at the end, whatever time they have.

@@ -44,15 +44,6 @@ fn a_total_loss_loses_duplicates_too() {
     }
 }
 
-/// A scenario produces its trace, and another scenario does not.
-#[test]
-fn a_trace_matches_only_its_own_scenario() {
-    let (one, other) = (scenario(r#""seed":1"#), scenario(r#""seed":2"#));
-    let summary = fingerprint(&one);
-    assert!(comes_to(&one, summary) && !comes_to(&other, summary));
-    assert!(!comes_to(&one, Summary { events: 3, ..summary }));
-}
-
 /// A step is carried out before the expectations of the same moment are checked, even at time 0.
 #[test]
 fn a_step_runs_before_an_expectation_of_the_same_time() {

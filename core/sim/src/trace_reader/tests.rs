@@ -349,19 +349,23 @@ fn the_trace_of_a_simulation_holds_its_scenario() {
     let mut writer = trace::TraceWriter::start(&scenario, &mut trace);
     crate::scenario_runner::play(&scenario, |event| writer.event(event, &mut trace));
     let summary = writer.end(scenario.until, &mut trace);
-    let read = simulated(&trace).expect("it is one").expect("it is whole");
-    assert_eq!(read, Simulated { scenario, told: Some(summary), found: summary });
-
-    let by_windows = simulated(&format!("\u{feff}{}", trace.replace('\n', "\r\n")));
-    assert_eq!(by_windows.expect("it is one").expect("it is whole"), read);
+    let read = |text: &str, bytes_at_once| {
+        let mut read = simulated(text).expect("it is one").expect("it has a scenario");
+        assert_eq!(read.scenario, scenario);
+        let found = (0..text.len()).find_map(|_| read.sum_up(text, bytes_at_once)).expect("it has an end");
+        (read.told, found)
+    };
+    let by_windows = format!("\u{feff}{}", trace.replace('\n', "\r\n"));
+    for bytes_at_once in [1, 1_000, usize::MAX] {
+        assert_eq!(read(&trace, bytes_at_once), (Some(summary), summary));
+        assert_eq!(read(&by_windows, bytes_at_once), (Some(summary), summary));
+    }
 
     let cut = &trace[..trace.trim_end().rfind('\n').expect("it has lines") + 1];
-    let read_cut = simulated(cut).expect("it is one").expect("it has a scenario");
-    assert_eq!((read_cut.told, read_cut.found), (None, summary));
-    let changed =
-        simulated(&trace.replacen("\"vote\"", "\"veto\"", 1)).expect("it is one").expect("a scenario");
-    assert_eq!(changed.told, Some(summary));
-    assert_ne!(changed.found, summary);
+    assert_eq!(read(cut, 1_000), (None, summary));
+    let (told, found) = read(&trace.replacen("\"vote\"", "\"veto\"", 1), 1_000);
+    assert_eq!(told, Some(summary));
+    assert_ne!(found, summary);
     let wrong = simulated(&trace.replacen("\"nodes\":5", "\"nodes\":50", 1)).expect("it is one");
     let Err(mistakes) = wrong else { panic!("fifty nodes are too many") };
     assert_eq!(mistakes.to_string(), "nodes: expected a whole number from 1 to 9, found the number 50");

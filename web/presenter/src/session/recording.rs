@@ -1,10 +1,10 @@
 //! Opens traces. The recording of a real cluster replaces the simulation; the trace of a simulation is simulated again.
 
+use std::mem::take;
 use std::sync::Arc;
 
-use mini_raft_core::play;
-use mini_raft_core::replay::{self, Reader, Simulated};
-use mini_raft_core::scenario::{Mistakes, Scenario};
+use mini_raft_core::replay::{self, Reader};
+use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Record, Setup};
 use mini_raft_core::time::Micros;
 use mini_raft_core::timeline::Timeline;
@@ -12,10 +12,11 @@ use serde_json::Value;
 
 use super::player::{Destination, Handover, NoticeView, Player, Tone};
 use super::run::ActiveRun;
+use super::simulated_trace::PendingTrace;
 use crate::text;
 
 /// Maximum number of events read from a recording. More would fill the memory of a phone.
-const EVENTS_MAX: u64 = 400_000;
+pub(super) const EVENTS_MAX: u64 = 400_000;
 /// Length of a step while the recording is played for the timeline. The frame's time budget is checked after each.
 const STRIDE: Micros = Micros::from_millis(20);
 /// The share of the progress that reading the lines takes, in percent. Playing them takes the rest.
@@ -25,16 +26,21 @@ const LINES_AT_ONCE: usize = 64;
 /// Maximum time to skip at the start of a recording until every node has reported its state.
 const FIRST_REPORTS: Micros = Micros::from_millis(100);
 
-/// Opens a recording over several frames, while the old run stays on the screen. It reads the lines, and then plays them
-/// once, because the timeline and the story reach only as far as a run has been played.
+/// Opens a trace over several frames, while the old run stays on the screen. It reads the lines of a recording, and then
+/// plays them once, because the timeline and the story reach only as far as a run has been played.
 #[derive(Default)]
 pub struct RecordingLoader {
-    pending: Option<PendingRecording>,
+    /// The name of the file, and how far it is read.
+    pending: Option<(String, Pending)>,
+}
+
+enum Pending {
+    Recording(Box<PendingRecording>),
+    Simulated(Box<PendingTrace>),
 }
 
 /// A recording that is being read.
-pub(super) struct PendingRecording {
-    name: String,
+struct PendingRecording {
     text: String,
     /// Number of bytes read so far. `line` is the number of lines.
     at: usize,
@@ -45,54 +51,74 @@ pub(super) struct PendingRecording {
 }
 
 impl RecordingLoader {
-    /// Whether a recording is being read.
+    /// Whether a trace is being read.
     pub fn is_reading(&self) -> bool {
         self.pending.is_some()
     }
 
-    /// Opens a trace. Returns false if the text is not one. The trace of a simulation is simulated again at once; a
-    /// recording is read over the next frames.
-    pub(super) fn open(&mut self, name: &str, text: &str, player: &mut Player) -> bool {
-        if let Some(read) = replay::simulated(text) {
-            open_simulated(name, read, player);
-            return true;
-        }
-        let is_recorded = text.starts_with("{\"t_us\":") && text.contains("\"ev\":\"start\"");
-        if is_recorded {
-            let name = name.to_owned();
-            let text = text.to_owned();
-            self.pending =
-                Some(PendingRecording { name, text, at: 0, line: 0, reader: Reader::new(), run: None });
-        }
-        is_recorded
+    /// Takes the text if it is a trace, and reads it over the next frames. Returns false if it is not one.
+    pub(super) fn open(&mut self, name: &str, text: &mut String, player: &mut Player) -> bool {
+        let pending = match replay::simulated(text) {
+            Some(Ok(trace)) => Pending::Simulated(Box::new(PendingTrace::new(take(text), trace))),
+            Some(Err(mistakes)) => {
+                self.pending = None;
+                player.notices.show_file_error(name, text::share::mistakes(&mistakes));
+                return true;
+            }
+            None if text.starts_with("{\"t_us\":") && text.contains("\"ev\":\"start\"") => {
+                let recording =
+                    PendingRecording { text: take(text), at: 0, line: 0, reader: Reader::new(), run: None };
+                Pending::Recording(Box::new(recording))
+            }
+            None => return false,
+        };
+        self.pending = Some((name.to_owned(), pending));
+        true
     }
 
-    /// Continues to read until `out_of_time` returns true. Shows the recording once it is complete.
-    pub(super) fn read(&mut self, player: &mut Player, mut out_of_time: impl FnMut() -> bool) {
-        let Some(mut recording) = self.pending.take() else { return };
+    /// Continues to read until `out_of_time` returns true. Returns whether the trace's run is on the screen now.
+    pub(super) fn read(&mut self, player: &mut Player, mut out_of_time: impl FnMut() -> bool) -> bool {
+        let Some((name, mut pending)) = self.pending.take() else { return false };
         player.revision += 1;
         loop {
-            if let Some(run) = recording.run.take_if(|run| run.now() >= run.scenario.until) {
-                show_recording(*run, &recording, player);
-                return;
-            }
-            if let Err(problem) = recording.advance() {
-                player.notices.show_file_error(&recording.name, vec![problem]);
-                return;
-            }
+            let percent = match &mut pending {
+                Pending::Recording(recording) => {
+                    if let Some(run) = recording.run.take_if(|run| run.now() >= run.scenario.until) {
+                        show_recording(&name, *run, recording, player);
+                        return true;
+                    }
+                    if let Err(problem) = recording.advance(&name) {
+                        player.notices.show_file_error(&name, vec![problem]);
+                        return false;
+                    }
+                    recording.percent() as u64
+                }
+                Pending::Simulated(trace) => {
+                    if let Some((tone, verdict)) = trace.advance() {
+                        player.load(trace.scenario().clone(), None);
+                        let title = text::share::file_opened(&name);
+                        player.notices.show(NoticeView::with_english_lines(
+                            tone,
+                            title,
+                            vec![verdict.to_owned()],
+                        ));
+                        return true;
+                    }
+                    trace.percent()
+                }
+            };
             if out_of_time() {
-                let title = text::share::reading(&recording.name, recording.percent() as u64);
-                player.notices.show(NoticeView::short(Tone::Plain, title));
-                self.pending = Some(recording);
-                return;
+                player.notices.show(NoticeView::short(Tone::Plain, text::share::reading(&name, percent)));
+                self.pending = Some((name, pending));
+                return false;
             }
         }
     }
 }
 
 impl PendingRecording {
-    /// Reads the next lines, or plays the next events.
-    fn advance(&mut self) -> Result<(), String> {
+    /// Reads the next lines, or plays the next events. `name` is that of the file.
+    fn advance(&mut self, name: &str) -> Result<(), String> {
         if let Some(run) = &mut self.run {
             let until = run.scenario.until;
             run.jump(run.present().next_at().map_or(until, |next| until.min(next + STRIDE)));
@@ -107,7 +133,7 @@ impl PendingRecording {
             return Err(text::record::EMPTY.to_owned());
         }
         let about = text::record::about(self.reader.sources().len() as u64, record.until());
-        let mut run = run_of(self.name.clone(), about, record.until(), Arc::new(record.clone()));
+        let mut run = run_of(name.to_owned(), about, record.until(), Arc::new(record.clone()));
         run.record_silently();
         self.run = Some(Box::new(run));
         Ok(())
@@ -173,34 +199,9 @@ pub(super) fn play_recording(mut run: ActiveRun, destination: Destination, playe
     player.begin(run, Handover { destination, speed: Some(1.0), ..Handover::default() });
 }
 
-/// Plays the scenario of a simulated trace again, and says whether the file agrees with that run.
-fn open_simulated(name: &str, read: Result<Simulated, Mistakes>, player: &mut Player) {
-    // `stated` is what the last line says of the events before it, and `found` what these really add up to.
-    let Simulated { scenario, told: stated, found } = match read {
-        Ok(read) => read,
-        Err(mistakes) => {
-            player.notices.show_file_error(name, text::share::mistakes(&mistakes));
-            return;
-        }
-    };
-    let (tone, line) = match stated {
-        None => (Tone::Plain, text::record::CUT_SHORT),
-        Some(stated) if stated != found => (Tone::Bad, text::record::CHANGED),
-        Some(stated) if stated.events > EVENTS_MAX => (Tone::Plain, text::record::NOT_COMPARED),
-        Some(stated) if !play::comes_to(&scenario, stated) => (Tone::Bad, text::record::PLAYED_OTHERWISE),
-        Some(_) => (Tone::Good, text::record::SAME),
-    };
-    player.load(scenario, None);
-    player.notices.show(NoticeView::with_english_lines(
-        tone,
-        text::share::file_opened(name),
-        vec![line.to_owned()],
-    ));
-}
-
 /// Plays a recording that has been read, and says what it lacks.
-fn show_recording(mut run: ActiveRun, recording: &PendingRecording, player: &mut Player) {
-    let PendingRecording { name, reader, at, text, .. } = recording;
+fn show_recording(name: &str, mut run: ActiveRun, recording: &PendingRecording, player: &mut Player) {
+    let PendingRecording { reader, at, text, .. } = recording;
     let record = reader.record();
     run.jump(run.earliest);
     run.record_silently();

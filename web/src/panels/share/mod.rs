@@ -269,6 +269,7 @@ fn Checkbox(name: &'static str, on: RwSignal<bool>) -> impl IntoView {
 
 #[component]
 fn Files() -> impl IntoView {
+    let progress = use_run().view(Refresh::Event, |session| session.event_files.progress().to_owned());
     view! {
         <section>
             <h3>{t!("Files")}</h3>
@@ -282,6 +283,7 @@ fn Files() -> impl IntoView {
                 <File name=t!("Rust test") about=t!("plays the run, and fails if a guarantee is broken") format=FileFormat::RustTest/>
                 <File name=t!("ShiViz log") about=t!("what each host did so far, with vector clocks") format=FileFormat::ShiViz/>
             </ul>
+            <p class="note" data-saving="" hidden=move || progress.read().is_empty()>{move || progress.get()}</p>
         </section>
     }
 }

@@ -302,7 +302,7 @@ mod tests {
 
     use super::*;
     use crate::history::causes::causes_view;
-    use crate::msg::{FileFormat, Msg, PlaybackMsg, ShareMsg};
+    use crate::msg::{FileFormat, Msg, PlaybackMsg};
     use crate::test_support::test_run::TestRun;
 
     fn view(sample: &TestRun, window: DiagramWindow) -> DiagramView {
@@ -326,8 +326,7 @@ mod tests {
     fn a_server_begins_in_the_term_on_its_disk_on_the_screen_on_paper_and_in_a_saved_trace() {
         let mut session = PageSession::new(1.0);
         session.update(Msg::OpenLink("#logs=7/7,7/7&t=100000".to_owned()));
-        session.update(ShareMsg::Save(FileFormat::Trace));
-        let (file, mut reopened) = (session.outbox.download.take().expect("a trace"), PageSession::new(1.0));
+        let (file, mut reopened) = (session.saved_file(FileFormat::Trace), PageSession::new(1.0));
         reopened.update(Msg::OpenFile { name: file.name, text: file.text });
         reopened.read_recording(|| false);
         reopened.update(PlaybackMsg::RunTo { at_us: 100_000 });

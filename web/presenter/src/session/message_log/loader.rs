@@ -12,6 +12,7 @@ use mini_raft_core::timeline::Timeline;
 use serde::Deserialize;
 
 use crate::message_log::{Conversion, LogFile, MessageLog, is_message_log};
+use crate::session::open::beginning;
 use crate::session::player::{Handover, NoticeView, Player, Tone};
 use crate::session::speed::SPEED_DEFAULT;
 use crate::session::{ActiveRun, Outbox};
@@ -71,12 +72,19 @@ impl LogLoader {
     }
 
     /// Opens a message log, or a mapping file for the log that waits or is shown. Returns false if the text is neither.
-    pub(in crate::session) fn open_file(&mut self, name: &str, text: &str, player: &mut Player) -> bool {
-        if is_message_log(text) {
-            let file = LogFile { name: name.to_owned(), link: String::new(), text: text.to_owned() };
+    /// It takes the text of a log, because a copy would take long.
+    pub(in crate::session) fn open_file(
+        &mut self,
+        name: &str,
+        text: &mut String,
+        player: &mut Player,
+    ) -> bool {
+        if is_message_log(beginning(text)) {
+            let file = LogFile { name: name.to_owned(), link: String::new(), text: std::mem::take(text) };
             self.begin(file, Mapping::default());
             return true;
         }
+        let text = beginning(text);
         match (std::mem::take(&mut self.stage), Mapping::from_json(text)) {
             (Stage::NeedsMapping(file), Ok(mapping)) => self.begin(file, mapping),
             // All other files of this page have a version.

@@ -1,24 +1,14 @@
-//! Exports a run as a trace, as a Rust test, or as a log for ShiViz.
+//! Exports a run as a Rust test, or as a log for ShiViz.
 
 use std::collections::BTreeMap;
+use std::fmt::Write;
 
-use mini_raft_core::play::play;
 use mini_raft_core::raft::Fact;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Endpoint, Event, EventKind};
 use mini_raft_core::text::{escaped_json, steers};
-use mini_raft_core::trace::TraceWriter;
 
 use crate::text;
-
-/// Returns the whole trace of a run.
-pub(super) fn trace(scenario: &Scenario) -> String {
-    let mut lines = String::new();
-    let mut writer = TraceWriter::start(scenario, &mut lines);
-    play(scenario, |event| writer.event(event, &mut lines));
-    writer.end(scenario.until, &mut lines);
-    lines
-}
 
 /// Turns a name into a part of a file or function name. `gap` replaces everything other than the letters and
 /// digits of any script.
@@ -67,17 +57,10 @@ const SCENARIO: &str = r{fence}"{json}"{fence};
     )
 }
 
-/// Returns a log for [ShiViz](https://bestchai.bitbucket.io/shiviz/), with the events of each server and client, and
+/// Writes a log for [ShiViz](https://bestchai.bitbucket.io/shiviz/), with the events of each server and client, and
 /// vector clocks. ShiViz reads it with its default expression, `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`.
-pub(super) fn shiviz(scenario: &Scenario) -> String {
-    let mut log = ShiViz::default();
-    play(scenario, |event| log.add(event));
-    log.out
-}
-
 #[derive(Default)]
-struct ShiViz {
-    out: String,
+pub(super) struct ShiViz {
     /// Each host, with a name that no other has.
     hosts: Vec<(Endpoint, String)>,
     /// The vector clock of each host.
@@ -88,7 +71,7 @@ struct ShiViz {
 
 impl ShiViz {
     /// Writes an event with the vector clock of its host. A delivery first merges the clock of the message.
-    fn add(&mut self, event: &Event) {
+    pub(super) fn add(&mut self, event: &Event, out: &mut String) {
         let host = match &event.kind {
             EventKind::Send { from, .. } => from.clone(),
             EventKind::Deliver { to, .. } => to.clone(),
@@ -114,7 +97,7 @@ impl ShiViz {
         if let EventKind::Send { message, .. } = &event.kind {
             self.sent.insert(*message, self.clocks[position].clone());
         }
-        self.write(position, event);
+        self.write(position, event, out);
     }
 
     /// Returns the position of a host in the vector clocks. A new host is added to all of them, with a unique name.
@@ -135,12 +118,17 @@ impl ShiViz {
         count - 1
     }
 
-    fn write(&mut self, position: usize, event: &Event) {
-        let known = self.hosts.iter().zip(&self.clocks[position]).filter(|(_, count)| **count > 0);
-        let clock: Vec<String> = known.map(|((_, name), count)| format!("\"{name}\":{count}")).collect();
-        let sentence = one_line(&text::event(event));
-        let at = text::moment(event.at);
-        self.out.push_str(&format!("{} {{{}}}\n{at}: {sentence}\n", self.hosts[position].1, clock.join(",")));
+    fn write(&self, position: usize, event: &Event, out: &mut String) {
+        out.push_str(&self.hosts[position].1);
+        // The clock is never empty: it has counted this event.
+        let mut separator = " {";
+        for ((_, name), count) in self.hosts.iter().zip(&self.clocks[position]) {
+            if *count > 0 {
+                let _ = write!(out, "{separator}\"{name}\":{count}");
+                separator = ",";
+            }
+        }
+        let _ = writeln!(out, "}}\n{}: {}", text::moment(event.at), one_line(&text::event(event)));
     }
 }
 
@@ -162,7 +150,16 @@ fn one_line(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use mini_raft_core::play::play;
+
     use super::*;
+
+    fn shiviz(scenario: &Scenario) -> String {
+        let mut log = ShiViz::default();
+        let mut out = String::new();
+        play(scenario, |event| log.add(event, &mut out));
+        out
+    }
 
     #[test]
     fn control_characters_reach_no_file_that_other_tools_read_as_text() {

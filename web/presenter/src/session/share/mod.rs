@@ -1,13 +1,16 @@
 //! Shares a run as a link, saves it as a file, and runs its edited script.
 
+mod event_files;
 mod export;
 mod page_file;
+pub(super) mod rerun;
 
 use mini_raft_core::scenario::link::{TooLong, text_to_link, to_link};
 use mini_raft_core::scenario::{self, Scenario, limits};
 use mini_raft_course::{faq, sites};
 
-use self::export::{rust_test, shiviz, slug, trace};
+pub use self::event_files::{EventFiles, FilePart};
+use self::export::{rust_test, slug};
 pub use self::page_file::PageFile;
 use super::library::Library;
 use super::outbox::{Download, Outbox};
@@ -48,6 +51,7 @@ impl ShareView {
         msg: ShareMsg,
         player: &mut Player,
         library: &Library,
+        event_files: &mut EventFiles,
         outbox: &mut Outbox,
     ) {
         match msg {
@@ -55,14 +59,14 @@ impl ShareView {
                 *self = ShareView { error: text::record::NO_SCENARIO.to_string(), ..ShareView::default() };
             }
             ShareMsg::Refresh => *self = ShareView::of(&player.run, library),
+            ShareMsg::Save(FileFormat::ShiViz | FileFormat::Trace)
+                if player.run.event_count() > EXPORT_EVENTS_MAX =>
+            {
+                self.error = text::share::TOO_MANY_EVENTS.to_string();
+                self.error_detail = None;
+            }
             // A file is the same in every language.
-            ShareMsg::Save(format) => match i18n::in_english(|| file(&player.run, format)) {
-                Some(file) => outbox.download = Some(file),
-                None => {
-                    self.error = text::share::TOO_MANY_EVENTS.to_string();
-                    self.error_detail = None;
-                }
-            },
+            ShareMsg::Save(format) => i18n::in_english(|| save(&player.run, format, event_files, outbox)),
             // Mistakes are shown beside the text, and the present run continues.
             ShareMsg::RunScript(script) => match Scenario::from_json(&script) {
                 Ok(scenario) => player.load(scenario, None),
@@ -149,23 +153,22 @@ fn scenario_to_share(run: &ActiveRun) -> (Scenario, bool) {
     (scenario, is_cut)
 }
 
-/// Returns the run as a file in this format. `None` if it has too many events for that.
-fn file(run: &ActiveRun, format: FileFormat) -> Option<Download> {
-    let mut scenario = run.to_scenario();
-    let (ending, kind, text) = match format {
-        FileFormat::Scenario => (".json", "application/json", scenario_to_share(run).0.to_file()),
-        FileFormat::RustTest => (".rs", "text/plain", rust_test(&scenario_to_share(run).0)),
-        FileFormat::ShiViz | FileFormat::Trace if run.event_count() > EXPORT_EVENTS_MAX => return None,
-        FileFormat::ShiViz => {
-            scenario.end_at(run.now());
-            (".shiviz.log", "text/plain", shiviz(&scenario))
-        }
-        FileFormat::Trace => {
-            scenario.end_at(run.now());
-            (".jsonl", "application/jsonl", trace(&scenario))
+/// Saves the run as a file in this format, or begins to.
+fn save(run: &ActiveRun, format: FileFormat, event_files: &mut EventFiles, outbox: &mut Outbox) {
+    let (ending, kind, write): (_, _, fn(&Scenario) -> String) = match format {
+        FileFormat::Scenario => (".json", "application/json", Scenario::to_file),
+        FileFormat::RustTest => (".rs", "text/plain", rust_test),
+        FileFormat::ShiViz | FileFormat::Trace => {
+            event_files.begin(run, format);
+            return;
         }
     };
+    let (scenario, _) = scenario_to_share(run);
+    outbox.download = Some(Download { name: file_name(&scenario, ending), kind, text: write(&scenario) });
+}
+
+fn file_name(scenario: &Scenario, ending: &str) -> String {
     let slug = slug(&scenario.name, '-');
     let stem = if slug.is_empty() { "run" } else { &slug };
-    Some(Download { name: format!("{stem}{ending}"), kind, text })
+    format!("{stem}{ending}")
 }

@@ -339,8 +339,7 @@ fn what_happened_so_far_is_exported() {
     session.update(PlaybackMsg::SetSpeed(1.0));
     session.advance(1_500.0, || false);
     session.update(ClusterMsg::Crash(2));
-    session.update(ShareMsg::Save(FileFormat::Trace));
-    let file = session.outbox.download.take().expect("a file");
+    let file = session.saved_file(FileFormat::Trace);
     assert!(file.name.ends_with(".jsonl"));
     let lines: Vec<&str> = file.text.lines().collect();
     assert!(lines[0].starts_with(r#"{"t_us":0,"ev":"start","version":1"#));
@@ -348,8 +347,7 @@ fn what_happened_so_far_is_exported() {
     let end = format!(r#"{{"t_us":{},"ev":"end""#, session.now().0);
     assert!(lines.last().is_some_and(|line| line.starts_with(&end)));
     for (format, ending) in [(FileFormat::ShiViz, ".shiviz.log"), (FileFormat::RustTest, ".rs")] {
-        session.update(ShareMsg::Save(format));
-        assert!(session.outbox.download.take().is_some_and(|file| file.name.ends_with(ending)));
+        assert!(session.saved_file(format).name.ends_with(ending));
     }
 }
 

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use crate::i18n::{Catalogue, set_catalogue};
-use crate::msg::{FileFormat, Msg, ShareMsg};
+use crate::msg::{FileFormat, Msg};
 use crate::panels::timeline::view::timeline;
 use crate::session::PageSession;
 
@@ -49,8 +49,7 @@ fn scripts_find_a_branch_by_its_english_name() {
 fn a_saved_file_is_the_same_in_every_language() {
     let saved = || {
         let mut session = after(Msg::OpenLink("#s=initial_election&t=1000000".to_owned()));
-        session.update(ShareMsg::Save(FileFormat::ShiViz));
-        session.outbox.download.expect("a file")
+        session.saved_file(FileFormat::ShiViz)
     };
     let english = saved();
     assert!(english.text.contains("a candidate") || english.text.contains("the leader"), "{}", english.text);

@@ -7,7 +7,7 @@ use super::fake_browser::Tab;
 use super::*;
 use crate::analysis::health::Health;
 use crate::history::causes::{RootCause, chain};
-use crate::msg::{ClusterMsg, FileFormat, LibraryMsg, Msg, PlaybackMsg, ShareMsg};
+use crate::msg::{ClusterMsg, FileFormat, LibraryMsg, Msg, PlaybackMsg};
 use crate::panels::dashboard::view::shown_overview;
 use crate::panels::events::story::story;
 use crate::panels::events::story::tests::told;
@@ -157,8 +157,7 @@ fn back_returns_to_a_recording_with_its_whole_timeline_and_story() {
 fn the_trace_of_a_simulation_is_played_again_and_compared() {
     let mut session = session();
     session.update(PlaybackMsg::Seek { at_us: 500_000 });
-    session.update(ShareMsg::Save(FileFormat::Trace));
-    let trace = session.outbox.download.take().expect("there is a file").text;
+    let trace = session.saved_file(FileFormat::Trace).text;
     let same = open(trace.clone());
     assert!(!same.run().is_recording());
     assert_eq!(same.notice().lines, [text::record::SAME]);
