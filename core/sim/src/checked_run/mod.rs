@@ -358,7 +358,8 @@ impl Run {
 
     /// Creates a run at time 0 with the judges of this one, which must be at its start.
     pub(crate) fn restarted(&self, setup: Setup, steps: &[JournalStep], events: &mut Vec<Event>) -> Run {
-        let mut run = Run { judges: self.judges.clone(), ..Run::new(setup, Vec::new(), events) };
+        let judges = self.judges.iter().map(Judge::for_new_world).collect();
+        let mut run = Run { judges, ..Run::new(setup, Vec::new(), events) };
         run.set_steps(steps);
         run
     }

@@ -7,6 +7,7 @@
 //! Between two steps of a run, only the time changes. So a judge looks at the world before and after each step, and its
 //! verdict does not depend on how often a caller asks for it.
 
+mod log_searches;
 mod part;
 
 #[cfg(test)]
@@ -14,6 +15,7 @@ mod tests;
 
 use std::sync::Arc;
 
+use log_searches::LogSearches;
 pub use part::is_like;
 use part::{CheckPart, Evidence};
 
@@ -28,6 +30,7 @@ pub struct Judge {
     /// The judge sees nothing before this moment.
     from: Micros,
     whole: CheckPart,
+    searches: LogSearches,
     /// When the check was true for the first time.
     met_at: Option<Micros>,
 }
@@ -46,7 +49,13 @@ pub enum Standing {
 impl Judge {
     /// A judge that sees what happens from this moment on.
     pub fn new(check: Check, from: Micros) -> Judge {
-        Judge { check: Arc::new(check), from, whole: CheckPart::new(from), met_at: None }
+        let searches = LogSearches::of(&check);
+        Judge { check: Arc::new(check), from, whole: CheckPart::new(from), searches, met_at: None }
+    }
+
+    /// Returns this judge for another world, whose logs it has not read.
+    pub(crate) fn for_new_world(&self) -> Judge {
+        Judge { searches: LogSearches::of(&self.check), ..self.clone() }
     }
 
     /// When the check was true for the first time, if it has been.
@@ -62,10 +71,11 @@ impl Judge {
     /// Looks at the world at this moment, after these events. `broken` are the names of the properties that were broken
     /// so far.
     pub fn observe(&mut self, at: Micros, world: &World, broken: &[&str], events: &[Event]) {
-        if at < self.from {
+        if at < self.from || self.whole.is_settled() {
             return;
         }
-        self.whole.update(&self.check, &Evidence { at, world, broken, events });
+        self.searches.update(world, events);
+        self.whole.update(&self.check, &Evidence { at, world, broken, events, searches: &self.searches });
         if self.met_at.is_none() && self.whole.holds() {
             self.met_at = Some(self.whole.since());
         }

@@ -4,7 +4,8 @@
 
 use mini_raft_protocol::time::Micros;
 
-use crate::cluster::{Event, EventKind, World};
+use super::log_searches::LogSearches;
+use crate::cluster::{Event, World};
 use crate::scenario::{Check, EventLike, Unmet};
 use crate::trace;
 
@@ -17,6 +18,7 @@ pub(super) struct Evidence<'a> {
     pub(super) broken: &'a [&'a str],
     /// The events of this step.
     pub(super) events: &'a [Event],
+    pub(super) searches: &'a LogSearches,
 }
 
 /// What is known of one part of a check.
@@ -124,12 +126,12 @@ impl CheckPart {
             }
             Check::Then(list) => self.evaluate_sequence(list, view),
             Check::While { guard, check } => self.evaluate_while(guard, check, view),
-            // To look for an entry in all logs takes long, and is useless while no log changes.
-            Check::Entry(_) if !self.is_new && !view.events.iter().any(changes_a_log) => {
-                (self.truth, self.since)
-            }
             state => {
-                let holds = state.judge(view.world, view.broken).is_ok();
+                let holds = match state {
+                    Check::Entry(wanted) => view.searches.has_entry(wanted),
+                    Check::Voter(node) => view.searches.has_vote(view.world, *node),
+                    _ => state.judge(view.world, view.broken).is_ok(),
+                };
                 // Only events change the world. So what a part sees first was already true when the part began.
                 (Truth { holds, is_settled: false }, if self.is_new { self.began } else { view.at })
             }
@@ -227,19 +229,6 @@ impl CheckPart {
         };
         Unmet { expected, found }
     }
-}
-
-fn changes_a_log(event: &Event) -> bool {
-    matches!(
-        event.kind,
-        EventKind::Append { .. }
-            | EventKind::Truncate { .. }
-            | EventKind::Snapshot { .. }
-            | EventKind::Sync { .. }
-            | EventKind::Crash { .. }
-            | EventKind::Restart { .. }
-            | EventKind::Wipe
-    )
 }
 
 /// Whether this is an event of the wanted kind.

@@ -1,8 +1,12 @@
 //! Tests of the judge: each kind of check in small worlds, and that nothing but the run matters.
 
+use mini_raft_protocol::{NodeId, Term};
+
 use super::*;
 use crate::checked_run::Run;
-use crate::scenario::Scenario;
+use crate::cluster::EventKind;
+use crate::scenario::{EntryIs, Scenario};
+use crate::servers::log_of;
 
 /// A run of three nodes with these steps, whose judge watches for the condition. node-0 leads from 10 ms on.
 fn run(steps: &str, condition: &str) -> Run {
@@ -194,4 +198,66 @@ fn every_line_of_a_trace_can_be_looked_for() {
         }
     }
     assert!(seen.len() > 30, "{seen:?}");
+}
+
+/// The searches in the logs continue from step to step. After any fault, they agree with a new look at the world.
+#[test]
+fn entries_and_voters_are_judged_as_by_a_whole_search() {
+    let entry = |key: Option<&str>, term: Option<u64>, times, on| {
+        let key = key.map(str::to_owned);
+        Check::Entry(EntryIs { index: None, term: term.map(Term), key, value: None, times, on })
+    };
+    let mut checks = vec![Check::Voter(NodeId(0)), Check::Voter(NodeId(3))];
+    for on in 1..3 {
+        checks.extend([entry(None, None, 4, on), entry(None, Some(2), 2, on), entry(Some("x"), None, 1, on)]);
+    }
+    let mut has_changed = vec![false; checks.len()];
+    for seed in 0..16 {
+        let scenario = crate::swarm::draw(seed);
+        let mut events = Vec::new();
+        let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
+        run.watch_for(checks.clone());
+        let at_start: Vec<bool> = run.judges().iter().map(Judge::holds).collect();
+        while run.now() < scenario.until && run.step(&mut events) {
+            // The whole search is slow, and most steps have nothing but messages.
+            let is_message = |event: &Event| {
+                matches!(
+                    event.kind,
+                    EventKind::Send { .. } | EventKind::Deliver { .. } | EventKind::Drop { .. }
+                )
+            };
+            if events.drain(..).all(|event| is_message(&event)) {
+                continue;
+            }
+            for (position, judge) in run.judges().iter().enumerate() {
+                let holds = judge.check().judge(run.world(), &[]).is_ok();
+                assert_eq!(judge.holds(), holds, "seed {seed}, at {}: {:?}", run.now(), judge.check());
+                has_changed[position] |= holds != at_start[position];
+            }
+        }
+    }
+    assert!(has_changed.iter().all(|changed| *changed), "{has_changed:?}");
+}
+
+/// Otherwise, the time of a run would grow with the square of its length.
+#[test]
+fn a_judge_reads_each_entry_of_a_log_once() {
+    for condition in [
+        r#"{"not":{"entry":{"value":"never","on":1}}}"#,
+        r#"{"not":{"voter":"node-1"}}"#,
+        // Each message restarts the guarded condition.
+        r#"{"while":{"not":{"event":{"ev":"send"}}},"entry":{"value":"never","on":1}}"#,
+    ] {
+        let text = format!(
+            r#"{{"version":1,"nodes":3,"until_ms":5000,"config":{{"snapshot_every":0}},
+                "clients":[{{"id":"c","every_ms":20}}],"expect":[{condition}]}}"#
+        );
+        let mut scenario = Scenario::from_json(&text).expect("a scenario");
+        let mut run = Run::new(scenario.setup.clone(), Vec::new(), &mut Vec::new());
+        run.watch_for(scenario.expect.remove(0).checks);
+        run.run_until(scenario.until, &mut Vec::new());
+        let entries: u64 = run.world().machines().iter().map(|machine| log_of(machine).last().index.0).sum();
+        assert!(entries > 100, "{entries}");
+        assert_eq!(run.judges()[0].searches.entries_read(), entries, "{condition}");
+    }
 }

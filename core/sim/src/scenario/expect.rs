@@ -1,7 +1,7 @@
 //! The expectations of a scenario, and how they are checked.
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Index, Log, Node, NodeId, Payload, RoleName, Switchable, Term};
+use mini_raft_protocol::{Entry, Index, Log, Node, NodeId, Payload, RoleName, Switchable, Term};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use super::EventLike;
@@ -441,18 +441,20 @@ impl EntryIs {
         let first = self.index.unwrap_or(log.first_index());
         let entries =
             log.iter_from(first).take_while(|entry| self.index.is_none_or(|index| index == entry.index));
-        entries.filter(|entry| self.matches_entry(entry.term, &entry.payload)).count() as u64 >= self.times
+        entries.filter(|entry| self.matches(entry)).count() as u64 >= self.times
     }
 
-    /// Whether an entry has the wanted term, key and value, as far as these are given.
-    fn matches_entry(&self, term: Term, payload: &Payload) -> bool {
-        if self.term.is_some_and(|wanted| wanted != term) {
+    /// Whether an entry has the wanted index, term, key and value, as far as these are given.
+    pub(crate) fn matches(&self, entry: &Entry) -> bool {
+        if self.index.is_some_and(|wanted| wanted != entry.index)
+            || self.term.is_some_and(|wanted| wanted != entry.term)
+        {
             return false;
         }
         if self.key.is_none() && self.value.is_none() {
             return true;
         }
-        let Payload::Command(bytes) = payload else { return false };
+        let Payload::Command(bytes) = &entry.payload else { return false };
         let Ok(kv::KvCommand { op, .. }) = kv::KvCommand::decode(bytes) else { return false };
         self.key.as_ref().is_none_or(|key| **key == **op.key())
             && self.value.as_ref().is_none_or(|wanted| op.value().is_some_and(|value| **value == **wanted))

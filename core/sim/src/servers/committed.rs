@@ -3,7 +3,10 @@
 use mini_raft_protocol::{Configuration, EntryId, Index, Log, NodeId, Payload};
 
 use super::{has_lost_disk, log_of, running};
-use crate::cluster::World;
+use crate::cluster::{Machine, World};
+
+/// Returns the index of the last configuration in a machine's log, up to an index.
+type FindChange<'a> = &'a dyn Fn(&Machine, Index) -> Option<Index>;
 
 /// Returns whether this entry is committed. Some node must know of the commit, or have known of it before it crashed.
 pub fn is_committed(world: &World, id: EntryId) -> bool {
@@ -51,23 +54,52 @@ pub fn committed_up_to(world: &World, log: &Log) -> Index {
 
 /// Returns the last committed configuration that a log still has.
 pub fn committed_configuration(world: &World) -> Configuration {
-    let logs = world.machines().iter().map(log_of);
-    let longest = logs.map(|log| (committed_up_to(world, log), log)).max_by_key(|(last, _)| *last);
-    let mut found = None;
-    if let Some((last, log)) = longest {
-        found = log.snapshot().map(|snapshot| &*snapshot.configuration);
-        for entry in log.iter_from(log.first_index()).take_while(|entry| entry.index <= last) {
-            if let Payload::Configuration(configuration) = &entry.payload {
-                found = Some(&**configuration);
-            }
-        }
-    }
-    found.cloned().unwrap_or_else(|| Configuration::of_size(world.setup().nodes))
+    committed_configuration_with(world, &last_change)
 }
 
 /// Returns whether a server is a voter that has its disk. A change of the members counts once all of it is committed.
 pub fn has_vote(world: &World, id: NodeId) -> bool {
-    let configuration = committed_configuration(world);
+    has_vote_with(world, id, &last_change)
+}
+
+/// Like [`has_vote`], for a caller that knows where the logs have their configurations.
+pub(crate) fn has_vote_with(world: &World, id: NodeId, find_change: FindChange<'_>) -> bool {
+    let configuration = committed_configuration_with(world, find_change);
     let voters = if configuration.is_joint() { configuration.outgoing() } else { configuration.voters() };
     voters.contains(&id) && world.machine(id).is_some_and(|machine| !has_lost_disk(world, machine))
+}
+
+fn committed_configuration_with(world: &World, find_change: FindChange<'_>) -> Configuration {
+    let found = most_committed(world).and_then(|(last, machine)| {
+        let log = log_of(machine);
+        match find_change(machine, last).and_then(|index| log.get(index)).map(|entry| &entry.payload) {
+            Some(Payload::Configuration(configuration)) => Some(&**configuration),
+            _ => log.snapshot().map(|snapshot| &*snapshot.configuration),
+        }
+    });
+    found.cloned().unwrap_or_else(|| Configuration::of_size(world.setup().nodes))
+}
+
+/// Returns the highest index up to which a log is committed, and the machine with that log.
+fn most_committed(world: &World) -> Option<(Index, &Machine)> {
+    let machines = world.machines();
+    // Usually a log has the newest committed entry. That saves a walk through the uncommitted entries of the others,
+    // of which a leader that is cut off collects more and more.
+    let index = world.committed().index;
+    let has_newest = |machine: &&Machine| {
+        log_of(machine).term_at(index).is_some_and(|term| is_committed(world, EntryId { term, index }))
+    };
+    if let Some(machine) = machines.iter().rfind(has_newest) {
+        return Some((index, machine));
+    }
+    machines
+        .iter()
+        .map(|machine| (committed_up_to(world, log_of(machine)), machine))
+        .max_by_key(|(last, _)| *last)
+}
+
+fn last_change(machine: &Machine, last: Index) -> Option<Index> {
+    let log = log_of(machine);
+    let entries = log.iter_from(log.first_index()).take_while(|entry| entry.index <= last);
+    entries.filter(|entry| matches!(entry.payload, Payload::Configuration(_))).last().map(|entry| entry.index)
 }

@@ -5,6 +5,7 @@ mod reach;
 
 use mini_raft_protocol::{Configuration, Log, Node, Payload, Rule, Switchable, Term};
 
+pub(crate) use self::committed::has_vote_with;
 pub use self::committed::{committed_configuration, committed_up_to, has_vote, is_committed, is_overruled};
 pub use self::reach::{
     are_connected, groups, has_broken_link, reaches, reaches_majority, voting_node, works,
