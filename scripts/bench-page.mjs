@@ -2,8 +2,8 @@
 //
 //   scripts/with-tools.sh node scripts/bench-page.mjs [PART …]
 //
-// The parts are arrival, answer, busy, phone, rate, frames, jump, drag, start, memory and weight (default: all). `arrival`
-// also starts a node with target/debug/mini-raft, which must have been built after the page.
+// The parts are arrival, answer, busy, phone, rate, frames, jump, drag, freezes, start, memory and weight (default: all).
+// `arrival` also starts a node with target/debug/mini-raft, which must have been built after the page.
 //
 // With BESIDE=FOLDER, the script also measures the page in that folder, for example an older version, and prints the
 // ratio of the results. The two pages take turns, so the ratio is meaningful on a busy machine too. BESIDE_PROGRAM names
@@ -22,8 +22,9 @@ import { gzipSync } from "node:zlib";
 
 import { launchBrowser } from "../tests/e2e/browser.mjs";
 import { waitAfterInput } from "../tests/e2e/input.mjs";
-import { frame, leader, passes, pause, play, speed, useTool } from "../tests/e2e/page-actions.mjs";
+import { frame, leader, passes, pause, play, speed, switchView, useTool } from "../tests/e2e/page-actions.mjs";
 import { DIST, serveSite } from "../tests/e2e/static-server.mjs";
+import { crowdedMessageLog } from "./crowded-message-log.mjs";
 import { throughSlowNetwork } from "./slow-network.mjs";
 import { watchFrames } from "./watch-frames.mjs";
 
@@ -45,6 +46,10 @@ const JUMPS = 20;
 const DRAG_TURNS = 5;
 const DRAG_MOVES = 20;
 const DRAG_SECONDS = 300;
+/** The goals for the longest task of the main thread. */
+const SWITCH_GOAL = "100 ms";
+const TASK_GOAL = "200 ms";
+const MESSAGES_IN_FLIGHT = 500;
 const RATE_TURNS = 9;
 const LOADS = 7;
 const SLOW_LOADS = 3;
@@ -70,7 +75,7 @@ const UNCOMPACTED = {
   until_ms: 3_600_000,
 };
 
-const PARTS = { arrival, answer, busy, phone, rate, frames, jump, drag, start, memory, weight };
+const PARTS = { arrival, answer, busy, phone, rate, frames, jump, drag, freezes, start, memory, weight };
 const wanted = process.argv.slice(2);
 const folders = [DIST, process.env.BESIDE].filter(Boolean).map((folder) => join(resolve(folder), "/"));
 const target = process.env.CARGO_TARGET_DIR ?? fileURLToPath(new URL("../target", import.meta.url));
@@ -400,6 +405,108 @@ async function dragTimeline(page, { from, to, framesPerMove }) {
   return { moveMs: moved.processorMs / DRAG_MOVES, releaseMs: released.processorMs - moved.processorMs };
 }
 
+/** Measures the actions that have the most work to do: for how long does each keep the page from answering? */
+async function* freezes() {
+  yield* switchViews();
+  yield* returnToRun("ten minutes", 600);
+  yield* returnToRun("an hour", 3_600);
+  yield* saveAndOpenTrace();
+  yield;
+  const page = await pausedPage();
+  const buffer = Buffer.from(crowdedMessageLog(MESSAGES_IN_FLIGHT));
+  await noteOpening(page, `a message log with ${MESSAGES_IN_FLIGHT} messages in flight`, { name: "crowded.jsonl", mimeType: "text/plain", buffer }, () =>
+    page.locator('[data-source="recording"]').first().waitFor(),
+  );
+  await page.context().close();
+}
+
+async function* switchViews() {
+  const page = await pausedPage();
+  await goOn(page, 6);
+  await rest(page);
+  yield;
+  await noteLongestTask(page, "switching the views, with full logs", SWITCH_GOAL, async () => {
+    for (const view of ["Play", "Laboratory", "Play", "Learn", "Laboratory"]) await switchView(page, view);
+  });
+  await page.context().close();
+}
+
+/** Measures the three ways in which the page has to simulate the past of a long run. */
+async function* returnToRun(length, seconds) {
+  const page = await pausedPage();
+  const actions = {
+    "a link to a moment": () => followLink(page, `#s=default&t=${seconds * 1e6}`),
+    "a reload": () => page.reload(),
+    Back: () => page.goBack(),
+  };
+  for (const [action, act] of Object.entries(actions)) {
+    if (action === "Back") {
+      await followLink(page, "#s=initial_election&t=1000000");
+      await clockShows(page, 1);
+      await rest(page);
+    }
+    yield;
+    await noteLongestTask(page, `${action} after ${length}`, TASK_GOAL, async () => {
+      await act();
+      await clockShows(page, seconds);
+    });
+  }
+  await page.context().close();
+}
+
+async function* saveAndOpenTrace() {
+  const page = await pausedPage();
+  await followLink(page, "#s=default&t=600000000");
+  await clockShows(page, 600);
+  await page.getByRole("button", { name: "Share and save" }).click();
+  let download;
+  for (const name of ["ShiViz log", "Trace"]) {
+    yield;
+    await noteLongestTask(page, `saving the ${name} of ten minutes`, TASK_GOAL, async () => {
+      [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name, exact: true }).click()]);
+      await download.path();
+    });
+  }
+  await page.keyboard.press("Escape");
+  yield;
+  await noteOpening(page, "that trace", await download.path(), () => page.locator(".notice", { hasText: "byte for byte" }).waitFor());
+  await page.context().close();
+}
+
+/** Measures the opening of a file, until `opened` returns. */
+async function noteOpening(page, what, file, opened) {
+  await useTool(page, "Library, script and files");
+  await noteLongestTask(page, `opening ${what}`, TASK_GOAL, async () => {
+    await page.locator("[data-opens]").setInputFiles(file);
+    await opened();
+  });
+}
+
+/** Records the processor time of the main thread's longest task during an action, and in the frames that follow it. */
+async function noteLongestTask(page, what, goal, act) {
+  const mark = "main thread";
+  await browser.startTracing(page, { categories: ["-*", "disabled-by-default-devtools.timeline", "blink.user_timing"] });
+  await act();
+  await page.waitForTimeout(300);
+  await frame(page);
+  // The trace has all threads of the browser.
+  await page.evaluate((mark) => void performance.mark(mark), mark);
+  const { traceEvents } = JSON.parse(await browser.stopTracing());
+  const { pid, tid } = traceEvents.find(({ name }) => name === mark);
+  const tasks = traceEvents.filter((event) => event.name === "RunTask" && event.pid === pid && event.tid === tid);
+  const longestUs = tasks.reduce((longest, { tdur = 0 }) => Math.max(longest, tdur), 0);
+  if (longestUs === 0) throw new Error(`the browser has traced no processor time for ${what}`);
+  note(`longest task of ${what}`, longestUs / 1_000, milliseconds, goal);
+}
+
+function followLink(page, fragment) {
+  return page.evaluate((fragment) => void (location.hash = fragment), fragment);
+}
+
+function clockShows(page, seconds) {
+  return page.locator(`[data-clock][data-time-us="${seconds * 1e6}"]`).waitFor();
+}
+
 /** Measures the time from opening the page with an empty cache until a node is elected. */
 async function* start() {
   const spans = { leader: [], wasm: [] };
@@ -446,9 +553,12 @@ async function* weight() {
   // The folder of the questions is left out: a visitor gets its pages only by opening them.
   const entries = await readdir(folders[turn], { withFileTypes: true });
   const paths = entries.filter((entry) => entry.isFile()).map(({ name }) => join(folders[turn], name));
-  const files = await Promise.all(paths.filter((path) => !/\.(br|gz)$|language-[\w-]+\.json$/.test(path)).map((path) => readFile(path)));
+  const wanted = paths.filter((path) => !/\.(br|gz)$|language-[\w-]+\.json$/.test(path));
+  // The visitor gets the packed program in place of the plain one.
+  const sent = await Promise.all(wanted.filter((path) => !wanted.includes(`${path}.xz`)).map((path) => readFile(path)));
+  const files = await Promise.all(wanted.filter((path) => !path.endsWith(".xz")).map((path) => readFile(path)));
   const total = (buffers) => buffers.reduce((sum, { length }) => sum + length, 0);
-  note("weight with gzip", total(files.map((file) => gzipSync(file))), kilobytes);
+  note("weight with gzip", total(sent.map((file) => gzipSync(file))), kilobytes);
   note("  uncompressed", total(files), kilobytes);
 }
 
