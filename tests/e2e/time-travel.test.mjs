@@ -187,13 +187,16 @@ pageTest("On a phone, the timeline can be dragged, and its buttons are large eno
   assert.deepEqual(await accessibilityFindings(page), []);
 });
 
-pageTest("A long run returns after a reload, shows its progress, and keeps what the visitor does meanwhile", { fragment: "#s=default&t=600000000" }, async ({ page }) => {
-  const atEnd = page.locator('[data-clock][data-time-us="600000000"]');
+pageTest("A long run returns after a reload, shows its progress, and keeps what the visitor does meanwhile", { fragment: "#s=default&t=120000000" }, async ({ page }) => {
+  const atEnd = page.locator('[data-clock][data-time-us="120000000"]');
   await atEnd.waitFor();
   await choose(page, "node-4", "Crash");
   await becomes(page, "node-4", { role: "down" });
-  // The replay may end before a test could look, so the page itself presses Undo as soon as the progress appears.
   await page.addInitScript(() => {
+    // With this clock, the replay takes the same number of frames on every machine.
+    let nowMs = 0;
+    performance.now = () => (nowMs += 10);
+    // It may still end before a test could look, so the page itself presses Undo as soon as the progress appears.
     new MutationObserver((_, observer) => {
       window.progress = document.querySelector(".notice b")?.textContent;
       if (!window.progress) return;
@@ -204,6 +207,7 @@ pageTest("A long run returns after a reload, shows its progress, and keeps what 
   await page.reload();
   await atEnd.waitFor();
   assert.match(await page.evaluate(() => window.progress), /^Simulating the run … \d+\s%$/);
-  await page.getByRole("button", { name: "Redo", exact: true }).click();
+  await eventually(page, "the crash is undone", () => !document.querySelector('[data-role="down"]'));
+  await useTool(page, "Redo");
   await becomes(page, "node-4", { role: "down" });
 });

@@ -19,8 +19,12 @@ use crate::state::{Dialog, Dialogs, Dispatcher, Preferences, Refresh, RunHandle,
 
 /// Maximum time for the simulation in one frame, in milliseconds.
 const ADVANCE_MS_MAX: f64 = 8.0;
-/// The same while a long run is simulated up to its moment. Nothing is animated then, and the user waits.
+/// The same for a frame that draws nothing, because the run is still catching up.
 const CATCH_UP_MS_MAX: f64 = 40.0;
+/// Number of such frames between two that show the progress. Drawing each would take longer than the simulation.
+const UNDRAWN_FRAMES: u32 = 5;
+/// Maximum time for writing a file in one frame of a paused run, in which nothing has to move smoothly.
+const SAVE_MS_MAX: f64 = 40.0;
 /// Maximum time between two frames that the run catches up with, in milliseconds.
 const FRAME_MS_MAX: f64 = 100.0;
 /// Minimum time between two updates of the clock and the timeline while nothing else happens, in milliseconds. They
@@ -53,6 +57,7 @@ pub fn start(
         narrator: use_shared().narrator,
         is_timeline_dragged: use_shared().is_timeline_dragged,
         last_frame_ms: None,
+        undrawn_frames_left: 0,
         run_id: 0,
         event_revision: None,
         are_views_late: false,
@@ -135,9 +140,7 @@ impl FrameScheduler {
         if due.contains(&Refresh::Text) {
             browser::catch_focus();
         }
-        for pace in due {
-            self.run.refresh(pace);
-        }
+        self.run.refresh_after_frame(due);
         if next == NextFrame::Frame {
             self.request();
         }
@@ -164,6 +167,7 @@ struct FrameLoop {
     narrator: StoredValue<Narrator, LocalStorage>,
     is_timeline_dragged: RwSignal<bool>,
     last_frame_ms: Option<f64>,
+    undrawn_frames_left: u32,
     run_id: u64,
     /// The session's revision at the last update of [`Refresh::Event`] views.
     event_revision: Option<u64>,
@@ -199,13 +203,19 @@ impl FrameLoop {
         let elapsed_ms = (now_ms - self.last_frame_ms.unwrap_or(now_ms)).clamp(0.0, FRAME_MS_MAX);
         let clock = window().performance();
         let started_ms = clock.as_ref().map_or(0.0, web_sys::Performance::now);
-        // A frame with input may already have built the whole page.
-        let budget_ms =
-            if session.player.is_catching_up() && !has_input { CATCH_UP_MS_MAX } else { ADVANCE_MS_MAX };
-        let out_of_time = || clock.as_ref().is_some_and(|clock| clock.now() - started_ms > budget_ms);
+        let may_skip_drawing = session.player.is_catching_up() && !has_input && self.undrawn_frames_left > 0;
+        let budget_ms = if may_skip_drawing { CATCH_UP_MS_MAX } else { ADVANCE_MS_MAX };
+        let has_spent = |ms: f64| clock.as_ref().is_some_and(|clock| clock.now() - started_ms > ms);
+        let out_of_time = || has_spent(budget_ms);
         session.catch_up(out_of_time);
+        if may_skip_drawing && session.player.is_catching_up() {
+            self.undrawn_frames_left -= 1;
+            return (NextFrame::Frame, Vec::new());
+        }
+        self.undrawn_frames_left = UNDRAWN_FRAMES;
         session.read_recording(out_of_time);
-        if let Some(part) = session.write_event_file(out_of_time) {
+        let save_ms = if session.player.is_playing() || has_input { ADVANCE_MS_MAX } else { SAVE_MS_MAX };
+        if let Some(part) = session.write_event_file(|| has_spent(save_ms)) {
             self.file_parts.add(part);
         }
         // Only the time waits for the reader. The run counts as playing meanwhile, so the first sight overrides no pause.
