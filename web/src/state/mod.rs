@@ -12,6 +12,7 @@ mod dialog;
 pub mod dispatcher;
 mod effect;
 mod language;
+mod own_task;
 pub mod preferences;
 mod progress;
 mod run_handle;
@@ -24,6 +25,7 @@ pub(crate) use dispatcher::use_inspect;
 pub use dispatcher::{Dispatcher, use_dispatcher};
 pub use effect::effect;
 pub use language::LanguageChoice;
+pub use own_task::in_own_task;
 pub use preferences::{
     ColourTheme, Preferences, RequestFields, is_small_window, remember_view, remembered_view,
     set_root_attribute, tab, use_preferences,

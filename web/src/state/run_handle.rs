@@ -5,6 +5,8 @@ use std::ops::Deref;
 use leptos::prelude::*;
 use mini_raft_presenter::session::PageSession;
 
+use super::in_own_task;
+
 /// When a view is computed again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refresh {
@@ -24,6 +26,8 @@ pub struct RunHandle {
     event: Trigger,
     text: Trigger,
     language: Trigger,
+    /// The id of the run for which [`RunHandle::expect_large_change`] was called since the last frame.
+    large_change: StoredValue<Option<u64>>,
 }
 
 impl RunHandle {
@@ -34,6 +38,7 @@ impl RunHandle {
             event: Trigger::new(),
             text: Trigger::new(),
             language: Trigger::new(),
+            large_change: StoredValue::new(None),
         }
     }
 
@@ -106,6 +111,27 @@ impl RunHandle {
     /// Updates the views with this pace.
     pub(crate) fn refresh(self, pace: Refresh) {
         self.trigger(pace).notify();
+    }
+
+    /// Says that the next frame changes most of the page. Updating the views and laying them out then take a task each.
+    pub fn expect_large_change(self) {
+        self.large_change.set_value(Some(self.id()));
+    }
+
+    /// Updates the views that are due after a frame.
+    pub(crate) fn refresh_after_frame(self, due: Vec<Refresh>) {
+        let refresh = move || due.into_iter().for_each(|pace| self.refresh(pace));
+        let large_change = self.large_change.write_value().take();
+        // The frame has drawn the messages already. Those of another run must not be seen over the old servers.
+        if large_change == Some(self.id()) {
+            in_own_task(Box::new(refresh));
+        } else {
+            refresh();
+        }
+    }
+
+    fn id(self) -> u64 {
+        self.session.read_value().run().id()
     }
 
     /// Updates all views, because the language has changed.

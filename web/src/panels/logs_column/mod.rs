@@ -6,7 +6,7 @@ use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg, MemberChange, PageView, S
 use mini_raft_presenter::panels::experiment::view::has_experiments;
 use mini_raft_presenter::panels::network::view::NODES_MAX;
 use mini_raft_presenter::session::{Feature, PageSession};
-use mini_raft_presenter::t;
+use mini_raft_presenter::{i18n, t};
 
 use super::by_hand::LastChecked;
 use super::course::LearnButton;
@@ -27,6 +27,9 @@ pub fn LogsColumn() -> impl IntoView {
     let shared = use_shared();
     let has_reason = move || !shared.scene.read().reason_sentences.is_empty();
     let has_large_lease = move || shared.scene.read().lease.as_ref().is_some_and(|lease| lease.is_large);
+    // The laboratory's logs are English. If all is, they keep their elements when the view changes.
+    let is_translated = i18n::is_translated();
+    let has_english_logs = move || is_translated && shared.shows(Part::Laboratory);
     view! {
         <section class="logs-column" class:has-reason=has_reason class:has-large-lease=has_large_lease aria-label=t!("Logs and data")>
             <div class="guide">
@@ -36,7 +39,7 @@ pub fn LogsColumn() -> impl IntoView {
                 <Intro/>
             </div>
             <Show when=move || shared.has(Feature::Introduction)><Experiment/></Show>
-            <Show when=move || shared.shows(Part::Laboratory) fallback=Logs><InEnglish><Logs/></InEnglish></Show>
+            <Show when=has_english_logs fallback=Logs><InEnglish><Logs/></InEnglish></Show>
             <Detail/>
             <Show when=move || shared.has(Feature::DataBelowLogs)><ServerData/></Show>
         </section>

@@ -12,8 +12,8 @@ use web_sys::KeyboardEvent;
 use super::inspector::title;
 use super::state_machines::StateMachines;
 use crate::browser;
-use crate::state::{Refresh, effect, tab, use_preferences, use_run, use_shared};
-use crate::ui::{EnglishNote, InEnglish, Show, named, scroll_into_view, sentence};
+use crate::state::{Refresh, effect, in_own_task, tab, use_preferences, use_run, use_shared};
+use crate::ui::{EnglishNote, InEnglish, Show, named, scroll_into_view, sentence, watch_size};
 
 /// A panel that a tab opens.
 struct Panel {
@@ -57,6 +57,12 @@ fn Panels() -> impl IntoView {
         has_chosen_inspector.set_value(name == tab::INSPECTOR);
         open.set(name.to_owned());
     });
+    // The tabs appear with a change of the view, which is much work already. So the panel gets a task of its own.
+    let is_filled = RwSignal::new(false);
+    in_own_task(Box::new(move || {
+        // The tabs may have gone by then.
+        is_filled.try_set(true);
+    }));
     view! {
         <aside class="side" lang="en" aria-label="Panels">
             <EnglishNote/>
@@ -75,7 +81,7 @@ fn Panels() -> impl IntoView {
                             aria-labelledby=tab_id(name)
                             hidden=move || !is_open()
                         >
-                            <Show when=is_open>{body()}</Show>
+                            <Show when=move || is_open() && is_filled.get()>{body()}</Show>
                         </div>
                     }
                 })
@@ -149,17 +155,26 @@ fn Tabs(open: RwSignal<String>, choose: Callback<&'static str>) -> impl IntoView
     };
     // On a narrow page, not all tabs fit. The open one stays visible, also after the page was loaded again.
     let row = NodeRef::<html::Div>::new();
-    effect(move || {
-        let tab = document().get_element_by_id(&tab_id(&open.read()));
-        if let (Some(row), Some(tab)) = (row.get(), tab) {
+    let centre_open_tab = move || {
+        let tab = document().get_element_by_id(&tab_id(&open.read_untracked()));
+        if let (Some(row), Some(tab)) = (row.get_untracked(), tab) {
             let room = row.get_bounding_client_rect();
             let position = tab.get_bounding_client_rect();
             let off_centre_px = position.left() - room.left() - (room.width() - position.width()) / 2.0;
             row.set_scroll_left(row.scroll_left() + off_centre_px as i32);
         }
+    };
+    // A new row waits until the browser has measured it. Asking earlier would lay out a page that is half built.
+    let mut is_new = true;
+    effect(move || {
+        open.track();
+        if !std::mem::take(&mut is_new) {
+            centre_open_tab();
+        }
     });
+    let resized = move |_, _| centre_open_tab();
     view! {
-        <div class="tabs" role="tablist" aria-label="Panels" on:keydown=on_key node_ref=row>
+        <div class="tabs" role="tablist" aria-label="Panels" on:keydown=on_key node_ref=row use:watch_size=resized>
             {PANELS.iter().map(|panel| view! { <Tab panel open choose attr:hidden=move || !is_offered(panel.name)/> }).collect_view()}
         </div>
     }

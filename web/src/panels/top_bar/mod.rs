@@ -59,7 +59,7 @@ pub fn TopBar() -> impl IntoView {
                     on:click=move |_| dialogs.open(Dialog::Share)
                 >
                     <Icon glyph=Glyph::Share/>
-                    <span>{t!("Share")}</span>
+                    <span class="share-word">{t!("Share")}</span>
                 </button>
                 <button
                     class="square help-open"
@@ -118,6 +118,7 @@ fn ReplayScene() -> impl IntoView {
 fn ViewSwitch() -> impl IntoView {
     let shared = use_shared();
     let dispatcher = use_dispatcher();
+    let run = use_run();
     let show_course = use_show_course();
     let link = move |view: PageView| {
         let switch = move |event: MouseEvent| {
@@ -131,6 +132,7 @@ fn ViewSwitch() -> impl IntoView {
                 show_course();
                 return;
             }
+            run.expect_large_change();
             dispatcher.send(Msg::SwitchView(view));
             if view == PageView::Laboratory && shared.screen.get_untracked().is_on_projector {
                 dispatcher.send(Msg::SetProjector(Projector::Suspended));
