@@ -20,8 +20,8 @@ pub fn Notice() -> impl IntoView {
     // A screen reader announces only changes inside an element that already exists.
     view! {
         <div class="notices">
-            <div role="status">{move || card(false)}</div>
-            <div role="alert">{move || card(true)}</div>
+            <div class="notice-region" role="status">{move || card(false)}</div>
+            <div class="notice-region" role="alert">{move || card(true)}</div>
         </div>
     }
 }

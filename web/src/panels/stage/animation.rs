@@ -18,6 +18,7 @@ use web_sys::Element;
 use super::canvas::{Canvas, Sprite};
 use super::messages::{LAYER, MessageElement};
 use crate::browser::{media_matches, prefers_reduced_motion};
+use crate::state::{Dispatcher, use_dispatcher};
 
 /// While no pointer is over the stage, the invisible elements of flying messages follow their pictures in batches of this
 /// size. Moving hundreds at once would take the browser half of a frame.
@@ -27,6 +28,10 @@ const FRAMES_BETWEEN_BATCHES: u64 = 8;
 const ARROWS_MAX: usize = 30;
 /// The room for an arrow, before scaling.
 const ARROW_SIZE: f64 = 17.0;
+/// With more messages than this, building all their elements and sprites in one frame would freeze the page.
+const BUILT_AT_ONCE_MAX: usize = 100;
+/// The number of elements that a frame then builds, and the number of sprites. The others follow in the next frames.
+const BUILT_PER_FRAME: usize = 32;
 /// A frame number that no element has.
 const NO_FRAME: u64 = u64::MAX;
 
@@ -54,6 +59,8 @@ pub struct Animation {
     taken: StoredValue<Vec<Rectangle>>,
     /// The crosses and crowns, while time is stopped. A moving message passes over them.
     kept_clear: Vec<Rectangle>,
+    /// Asks for another frame if this one has left messages out.
+    dispatcher: Dispatcher,
 }
 
 /// Returns how the servers move when the layout gives them new places. They wait while the mouse points at something
@@ -72,7 +79,7 @@ pub fn movement() -> Movement {
 impl Animation {
     /// Creates an animation whose labels keep off these areas.
     pub fn avoiding(taken: StoredValue<Vec<Rectangle>>) -> Animation {
-        Animation { taken, ..Animation::default() }
+        Animation { taken, dispatcher: use_dispatcher(), ..Animation::default() }
     }
 
     /// Sets the parts that are shown and highlighted, and reads the colours of the page again in the next frame.
@@ -127,20 +134,19 @@ impl Animation {
         style_of: impl Fn(u64) -> Option<MessageStyle>,
     ) {
         let Some(layer) = self.layer() else { return };
-        self.assign_elements(&layer, flights, style_of);
+        let budget = if flights.len() > BUILT_AT_ONCE_MAX { BUILT_PER_FRAME } else { usize::MAX };
+        self.assign_elements(&layer, flights, budget, style_of);
         let _ = layer.class_list().toggle_with_force("moving", is_playing);
         let _ = layer.class_list().toggle_with_force("passes-clicks", self.passes_clicks);
         let targets = self.targets(&layer);
         let mut placer = self.placer(geometry, is_playing);
         let scale = placer.scale;
-        let mut pills = Vec::new();
-        let mut on_top = Vec::new();
+        let mut pictures = Vec::new();
         let mut arrows = Vec::new();
         for flight in flights {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
             let Some(style) = &shown.style else { continue };
-            let hue = style.hue;
 
             let label = placer.label(flight, shown, style);
             let has_label = label.is_some();
@@ -154,7 +160,6 @@ impl Animation {
                 arrows.push((Rectangle { centre: at, width, height }, flight.heading));
             }
 
-            // Update the element before the picture, because the sprite is painted from it.
             let is_selected = selected == Some(flight.id);
             let has_changed = update_element(shown, shape, flight.motion, is_selected);
             if has_changed || !is_playing || is_selected || targets.must_move(slot, flight.motion) {
@@ -162,20 +167,34 @@ impl Animation {
             }
 
             // A lost message has only its element, and no picture.
-            if flight.motion == Motion::Lost {
-                continue;
+            if flight.motion != Motion::Lost {
+                pictures.push((flight, slot, at));
             }
-            let Some(canvas) = &mut self.canvas else { continue };
-            if shown.sprite.is_none() {
-                shown.sprite =
-                    shown.shape.as_ref().and_then(|shape| canvas.sprite(&shown.element, shape, hue));
+        }
+
+        // Painting a sprite reads the style of its element. If another element changed between two sprites, the browser
+        // would compute the styles again for each.
+        let Some(canvas) = &mut self.canvas else { return };
+        let mut pills = Vec::new();
+        let mut on_top = Vec::new();
+        let mut paints_left = budget;
+        for (flight, slot, at) in pictures {
+            let shown = &mut self.shown[slot];
+            let hue = shown.style.as_ref().and_then(|style| style.hue);
+            let has_label = shown.has_label == Some(true);
+            if (shown.sprite.is_none() || shown.is_sprite_outdated)
+                && let Some(shape) = &shown.shape
+                && let Some(sprite) = canvas.sprite(&shown.element, shape, hue, &mut paints_left)
+            {
+                shown.sprite = Some(sprite);
+                shown.is_sprite_outdated = false;
             }
             let Some(sprite) = &shown.sprite else { continue };
             if is_playing && has_label {
                 canvas.draw_trail(geometry, sprite, at, flight.heading, hue);
             }
             // On a canvas, later drawings cover earlier ones. So only plain marks are drawn now, and the rest waits.
-            if is_selected || flight.motion == Motion::Held {
+            if selected == Some(flight.id) || flight.motion == Motion::Held {
                 on_top.push((sprite.clone(), at));
             } else if has_label {
                 pills.push((sprite.clone(), at));
@@ -185,11 +204,12 @@ impl Animation {
                 canvas.draw(sprite, at);
             }
         }
+        if paints_left == 0 {
+            self.dispatcher.wake();
+        }
         // The arrows are placed last, so that they can avoid every label.
-        if let Some(canvas) = &self.canvas {
-            for (message, heading) in arrows {
-                canvas.draw_arrow(placer.labels.place_arrow(message, heading, ARROW_SIZE * scale), heading);
-            }
+        for (message, heading) in arrows {
+            canvas.draw_arrow(placer.labels.place_arrow(message, heading, ARROW_SIZE * scale), heading);
         }
         self.draw_upper_layers(&pills, &on_top);
     }
@@ -240,11 +260,13 @@ impl Animation {
         }
     }
 
-    /// Gives each visible message an element. New messages reuse the elements of those that have gone.
+    /// Gives each visible message an element. New messages reuse the elements of those that have gone. At most
+    /// `budget` elements get a new shape.
     fn assign_elements(
         &mut self,
         layer: &Element,
         flights: &[PlacedFlight],
+        mut budget: usize,
         style_of: impl Fn(u64) -> Option<MessageStyle>,
     ) {
         self.frame += 1;
@@ -261,9 +283,16 @@ impl Animation {
                 continue;
             }
             let mut shown = self.free_for(&style.shape).unwrap_or_else(|| MessageElement::new(layer));
+            if shown.shape.as_ref() != Some(&style.shape) {
+                budget -= 1;
+            }
             shown.frame = self.frame;
             shown.show(flight.id, style);
             self.shown.insert(slot, shown);
+            if budget == 0 {
+                self.dispatcher.wake();
+                return;
+            }
         }
     }
 
@@ -281,7 +310,7 @@ impl Animation {
         let are_sprites_outdated = canvas.begin(geometry, geometry.text_scale());
         if are_sprites_outdated {
             for shown in &mut self.shown {
-                shown.sprite = None;
+                shown.is_sprite_outdated = true;
             }
         }
     }

@@ -86,12 +86,14 @@ impl Canvas {
         true
     }
 
-    /// Returns the picture of a message of this shape and hue. If it is not cached, it is painted from this element.
+    /// Returns the picture of a message of this shape and hue. If it is not cached, it is painted from this element,
+    /// which takes one of `paints_left`.
     pub(super) fn sprite(
         &mut self,
         message: &Element,
         shape: &MessageShape,
         hue: Option<u8>,
+        paints_left: &mut usize,
     ) -> Option<Sprite> {
         if let Some((.., sprite)) = self
             .sprites
@@ -100,7 +102,11 @@ impl Canvas {
         {
             return Some(sprite.clone());
         }
+        if *paints_left == 0 {
+            return None;
+        }
         let sprite = Rc::new(paint(message, reach(shape), self.scale * self.density)?);
+        *paints_left -= 1;
         if self.sprites.len() >= SPRITES_MAX {
             self.sprites.clear();
         }

@@ -62,6 +62,8 @@ pub(super) struct MessageElement {
     pub(super) has_label: Option<bool>,
     /// The picture of the message for the canvas, or `None` until it is painted.
     pub(super) sprite: Option<Sprite>,
+    /// Whether the picture has another scale than the stage. It is drawn until the new one is painted.
+    pub(super) is_sprite_outdated: bool,
     /// The last frame in which the message was in flight.
     pub(super) frame: u64,
     motion: Motion,
@@ -86,6 +88,7 @@ impl MessageElement {
             style: None,
             has_label: None,
             sprite: None,
+            is_sprite_outdated: false,
             frame: 0,
             motion: Motion::Flying,
             selected: false,
