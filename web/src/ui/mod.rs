@@ -19,6 +19,7 @@ pub mod icon;
 pub mod link_sliders;
 pub mod list;
 pub mod modal;
+pub mod once_caught_up;
 pub mod one_file;
 pub mod paths;
 pub mod pointer;
@@ -41,6 +42,7 @@ pub use icon::{Glyph, Icon, tool_face};
 pub use link_sliders::LinkSliders;
 pub use list::For;
 pub use modal::{Backdrop, Modal, dialog_element};
+pub use once_caught_up::OnceCaughtUp;
 pub use one_file::{LocalLinkWarning, SaveOneFile};
 pub use paths::Paths;
 pub use pointer::{

@@ -13,7 +13,9 @@ use mini_raft_presenter::shared::text_to_link;
 
 use crate::browser;
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_preferences, use_run};
-use crate::ui::{CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, SaveOneFile, named, sentence};
+use crate::ui::{
+    CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, OnceCaughtUp, SaveOneFile, named, sentence,
+};
 
 /// What the dialog is for.
 const ABOUT: &str = "What you have done by hand becomes the solution of a task. Fill in what your students read. They can open \
@@ -47,7 +49,9 @@ const FILE: &str = "lesson.json";
 pub fn Author() -> impl IntoView {
     view! {
         <InEnglish>
-            <Modal name="author" title="Make a lesson of this run" dialog=Dialog::Author><Contents/></Modal>
+            <Modal name="author" title="Make a lesson of this run" dialog=Dialog::Author>
+                <OnceCaughtUp><Contents/></OnceCaughtUp>
+            </Modal>
         </InEnglish>
     }
 }

@@ -12,7 +12,7 @@ use mini_raft_presenter::panels::odds::view::{OddsView, odds};
 use mini_raft_presenter::session::odds::FUTURES;
 
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run};
-use crate::ui::{EnglishNote, InEnglish, Modal, explained};
+use crate::ui::{EnglishNote, InEnglish, Modal, OnceCaughtUp, explained};
 
 /// The size of a chart, in units of the SVG.
 const WIDTH: f64 = 300.0;
@@ -29,7 +29,10 @@ const BAR_WIDTH_MIN: f64 = 1.0;
 pub fn Odds() -> impl IntoView {
     view! {
         <InEnglish>
-            <Modal name="odds" title="Odds" dialog=Dialog::Odds><EnglishNote/><Simulation/></Modal>
+            <Modal name="odds" title="Odds" dialog=Dialog::Odds>
+                <EnglishNote/>
+                <OnceCaughtUp><Simulation/></OnceCaughtUp>
+            </Modal>
         </InEnglish>
     }
 }

@@ -17,13 +17,13 @@ use web_sys::KeyboardEvent;
 pub use self::menu::ScenarioMenu;
 use crate::browser;
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run};
-use crate::ui::{InEnglish, Modal, TypeLogsButton, explained, sentence};
+use crate::ui::{InEnglish, Modal, OnceCaughtUp, TypeLogsButton, explained, sentence};
 
 /// The dialog. It closes when a run begins.
 #[component]
 pub fn Scenarios() -> impl IntoView {
     let dialogs = use_dialogs();
-    let run_number = use_run().view(Refresh::Event, |session| session.run().id());
+    let run_number = use_run().view(Refresh::Event, |session| session.player.run_count);
     Effect::new(move |before: Option<u64>| {
         let now = run_number.get();
         if before.is_some_and(|before| before != now) && dialogs.current() == Some(Dialog::Scenarios) {
@@ -63,7 +63,7 @@ fn Contents() -> impl IntoView {
             <WatchLive/>
             <OwnRaft/>
             <Library/>
-            <Script/>
+            <OnceCaughtUp><Script/></OnceCaughtUp>
         </div>
     }
 }

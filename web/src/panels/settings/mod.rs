@@ -51,7 +51,7 @@ pub fn TimerSettings() -> impl IntoView {
         use_run().view(Refresh::Event, |session| session.settings.clone()).into();
     let typed = typed_settings(view);
     // A new run resets the fields, even if it has the settings of the old one.
-    let run = use_run().view(Refresh::Event, |session| session.run().id());
+    let run = use_run().view(Refresh::Event, |session| session.player.run_count);
     effect(move || {
         // A memo follows its sources only after it has been read.
         run.with(|_| ());

@@ -18,7 +18,7 @@ use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
 use crate::panels::stage::BelowSavedStage;
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run, use_shared};
-use crate::ui::{CopyField, LocalLinkWarning, Modal, SaveOneFile, Show};
+use crate::ui::{CopyField, LocalLinkWarning, Modal, OnceCaughtUp, SaveOneFile, Show};
 
 /// Chat programs refuse longer links.
 const CHAT_LETTERS_MAX: usize = 2_000;
@@ -29,7 +29,11 @@ const PANEL_NAMES: [Phrase; 3] =
 
 #[component]
 pub fn Share() -> impl IntoView {
-    view! { <Modal name="share" title=t!("Share and save this run") dialog=Dialog::Share><Contents/></Modal> }
+    view! {
+        <Modal name="share" title=t!("Share and save this run") dialog=Dialog::Share>
+            <OnceCaughtUp><Contents/></OnceCaughtUp>
+        </Modal>
+    }
 }
 
 /// All ways to share the run. Links, embedding, files of the run and lessons need a simulation.

@@ -56,6 +56,11 @@ impl Player {
         self.is_replaying() || self.run.catch_up.goal.is_some()
     }
 
+    /// Says how far the run has come, while it catches up.
+    pub fn catch_up_progress(&self) -> Option<String> {
+        self.is_catching_up().then(|| text::share::simulating((100.0 * self.share_done()) as u64))
+    }
+
     /// Whether the run on the screen still waits for its saved branches.
     pub(in crate::session) fn is_replaying(&self) -> bool {
         self.run.share_replayed().is_some()
@@ -89,8 +94,9 @@ impl Player {
             }
         }
         self.run.catch_up.frames += 1;
-        if self.run.catch_up.frames > SILENT_FRAMES {
-            let title = text::share::simulating((100.0 * self.share_done()) as u64);
+        if self.run.catch_up.frames > SILENT_FRAMES
+            && let Some(title) = self.catch_up_progress()
+        {
             self.revision += u64::from(self.notices.current().title != title);
             self.notices.set_progress(Some(NoticeView::short(Tone::Plain, title)));
         }

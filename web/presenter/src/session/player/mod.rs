@@ -63,6 +63,8 @@ pub struct Player {
     pub revision: u64,
     /// How often the run has jumped to a distant moment of its branch.
     pub jump_count: u64,
+    /// How often another run has taken the screen. Unlike the run's id, it stays the same when a replay ends.
+    pub run_count: u64,
     /// How often another run or branch has taken the screen. The id of a message may then stand for another one.
     pub switch_count: u64,
     /// How much of the way to a distant moment is simulated at once. A session that gets no frames does all of it.
@@ -113,6 +115,7 @@ impl Player {
             announcer: Announcer::default(),
             revision: 0,
             jump_count: 0,
+            run_count: 0,
             switch_count: 0,
             work_at_once: u64::MAX,
             key_moments: KeyMoments::default(),

@@ -216,6 +216,7 @@ impl Player {
         self.breakpoints.ignores_violations = false;
         self.key_moments = KeyMoments::default();
         self.is_result_shown = false;
+        self.run_count += 1;
         self.switch_count += 1;
         self.changes = Changes { new_run: true, ..Changes::default() };
         let old = std::mem::replace(&mut self.run, run);

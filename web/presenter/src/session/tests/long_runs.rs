@@ -146,6 +146,20 @@ fn actions_wait_for_the_run_and_a_change_of_the_view_does_not() {
     assert_eq!(tab.session.run().branches().save(), unsliced.run().branches().save());
 }
 
+/// Dialogs and forms would otherwise lose what the user has typed meanwhile.
+#[test]
+fn the_end_of_a_replay_does_not_count_as_another_run() {
+    let (mut tab, _) = long_run();
+    tab.reload();
+    go_partway(&mut tab);
+    let count = tab.session.player.run_count;
+    assert_eq!(tab.session.player.catch_up_progress().as_ref(), Some(&tab.session.notice().title));
+    finish(&mut tab);
+    assert_eq!((tab.session.player.run_count, tab.session.player.catch_up_progress()), (count, None));
+    tab.send(LibraryMsg::Load(3));
+    assert!(tab.session.player.run_count > count);
+}
+
 #[test]
 fn the_way_back_to_a_kept_run_is_offered_after_the_progress() {
     let (mut tab, _) = long_run();
