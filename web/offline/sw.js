@@ -72,9 +72,9 @@ function isNamedByContent(url) {
   return /-[0-9a-f]{12,16}(_bg)?\.\w+$/.test(url);
 }
 
-/** Whether the page cannot start without this file. */
+/** Whether the page cannot start without this file. It needs `start-….js` where the host forbids inline scripts. */
 function isNeeded(url) {
-  return url === PAGE || /\/(mini-raft-web|style)[^/]*$/.test(url);
+  return url === PAGE || /\/(mini-raft-web|start-|style)[^/]*$/.test(url);
 }
 
 /** Fails only if a needed file is missing. The next visit tries the others again. */
