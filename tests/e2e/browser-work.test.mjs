@@ -29,6 +29,7 @@ function assertBetween(count, least, most, what) {
 }
 
 pageTest("Hundreds of messages appear over several frames, without a layout for each shape", FULL_LOGS, async ({ page }) => {
+  await page.locator('[data-clock][data-time-us="60000000"]').waitFor();
   const inFlight = 200;
   await page.locator("#messages").evaluate((layer) => {
     window.added = [];

@@ -5,9 +5,13 @@ import assert from "node:assert/strict";
 import { eventually, pageTest } from "./harness.mjs";
 import { frame, time } from "./page-actions.mjs";
 
-const LONG_RUN = { fragment: "#s=default&t=30000000" };
+const END_US = 30_000_000;
+const LONG_RUN = { fragment: `#s=default&t=${END_US}` };
 
 const track = (page) => page.getByRole("slider", { name: "Moment" });
+
+/** Waits until the page shows this moment. It simulates a long run over several frames. */
+const reaches = (page, us) => page.locator(`[data-clock][data-time-us="${us}"]`).waitFor();
 
 /** Returns the point of the timeline at this fraction of its width. */
 async function pointAt(page, fraction) {
@@ -36,7 +40,9 @@ function read(page, selector) {
 /** Compares the page with one that has opened a link to its present moment. */
 async function assertCurrent({ page, newProfile }, selector = "[data-node], [data-log], [data-kv]") {
   const fresh = await newProfile();
-  await fresh.openPage(`#s=default&t=${await time(page)}`);
+  const us = await time(page);
+  await fresh.openPage(`#s=default&t=${us}`);
+  await reaches(fresh.page, us);
   await fresh.page.locator(".fold [data-log]").first().waitFor({ state: "attached" });
   assert.deepEqual(await read(page, selector), await read(fresh.page, selector));
   await fresh.page.close();
@@ -44,6 +50,7 @@ async function assertCurrent({ page, newProfile }, selector = "[data-node], [dat
 
 pageTest("What is visible follows a drag, and the rest follows its release and each key", LONG_RUN, async (given) => {
   const { page } = given;
+  await reaches(page, END_US);
   const folded = await read(page, ".fold [data-log]");
   await dragBack(page);
   await assertCurrent(given, "[data-node], .entry[data-log], [data-kv]");
@@ -60,6 +67,7 @@ pageTest("What is visible follows a drag, and the rest follows its release and e
 
 pageTest("The logs catch up when the browser cancels a finger's drag", { ...LONG_RUN, hasTouch: true }, async (given) => {
   const { page, context } = given;
+  await reaches(page, END_US);
   const session = await context.newCDPSession(page);
   const touch = (type, ...touchPoints) => session.send("Input.dispatchTouchEvent", { type, touchPoints });
   await touch("touchStart", await pointAt(page, 0.7));
@@ -72,15 +80,18 @@ pageTest("The logs catch up when the browser cancels a finger's drag", { ...LONG
 
 pageTest("A drag ends when a link removes the timeline", LONG_RUN, async (given) => {
   const { page, openPage } = given;
+  await reaches(page, END_US);
   await dragBack(page);
   await openPage("#s=paper_figure8_d");
   await track(page).waitFor({ state: "detached" });
   await page.mouse.up();
   await openPage("#s=default&t=20000000&view=laboratory");
+  await reaches(page, 20_000_000);
   await assertCurrent(given);
 });
 
 pageTest("The diagram gets its older past when the timeline is released", LONG_RUN, async ({ page }) => {
+  await reaches(page, END_US);
   await page.getByRole("tab", { name: "Diagram" }).click();
   const diagram = page.locator("[data-diagram]");
   while (await diagram.evaluate(({ dataset }) => dataset.toUs - dataset.fromUs < 10_000_000)) await diagram.press("-");
