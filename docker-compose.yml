@@ -27,8 +27,7 @@
 # them too. To require a token, write 32 random characters into a file
 # client-token that the user 10001 may read, remove the "#" from the lines with
 # secrets, client-token and CLIENT_TOKEN below, and delete ALLOW_ANONYMOUS.
-# The peer secret protects only the messages between nodes. If the running nodes
-# read theirs from a file on the host, update all of them at once.
+# The peer secret protects only the messages between nodes.
 ---
 name: mini-raft
 
@@ -43,6 +42,9 @@ x-node: &node
   depends_on:
     secret: {condition: service_completed_successfully}
   # secrets: [client-token]
+  # The limits on the log follow the memory. With this much, and the quota
+  # below, each volume can need up to 2 GiB of disk space.
+  mem_limit: 1g
   stop_grace_period: 10s
 
 x-environment: &environment
@@ -51,8 +53,7 @@ x-environment: &environment
   # Clients on this machine cannot follow a redirect to http://node-2:8000. So
   # nodes never redirect requests that use these names.
   MINI_RAFT_PUBLIC_NAMES: localhost,127.0.0.1
-  # The default quota assumes that a node has its machine to itself.
-  # With this one, each volume can need up to 2 GiB of disk space.
+  # This quota fits the memory limit above.
   MINI_RAFT_QUOTA: 128MiB
   MINI_RAFT_ALLOW_ANONYMOUS: "true"
   # MINI_RAFT_CLIENT_TOKEN_FILE: /run/secrets/client-token

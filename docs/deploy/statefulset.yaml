@@ -165,5 +165,6 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        # At least ten times the quota, plus 512 MiB.
+        # At least ten times the quota, plus 512 MiB. Kubernetes does not apply a changed template to existing claims, so
+        # enlarge each claim before you raise the memory limit.
         resources: { requests: { storage: 2Gi } }
