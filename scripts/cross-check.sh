@@ -2,6 +2,9 @@
 # Runs clippy on the program and its tests as they are compiled for macOS and Windows. Nothing is linked or run.
 #
 #   scripts/cross-check.sh [TARGET...]
+#
+# To run the tests for Windows by hand, build them with MinGW (`cargo test --target x86_64-pc-windows-gnu`), and make
+# `wine64` Cargo's runner. Wine 8 also needs a bcryptprimitives.dll with ProcessPrng. The test that starts cargo fails there.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
