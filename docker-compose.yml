@@ -1,5 +1,5 @@
-# Five nodes that share a secret, which the first start creates. Each has its own
-# volume. The nodes listen at http://127.0.0.1:8000 (node-0) to
+# Five nodes that share a secret, which the first start creates. Each has its
+# own volume. The nodes listen at http://127.0.0.1:8000 (node-0) to
 # http://127.0.0.1:8004 (node-4). The host needs nothing but Docker.
 #
 #   docker compose up --build --detach
