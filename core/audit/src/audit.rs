@@ -323,7 +323,7 @@ impl Audit {
             self.judge.verdicts.gap(Gap::Membership, self.now.line, "membership_changes");
         }
         if header.began_earlier {
-            self.coverage.began_earlier = true;
+            self.coverage.observe_late_start();
             self.judge.verdicts.gap(Gap::LateStart, self.now.line, "");
         }
         Ok(())

@@ -1,104 +1,126 @@
 //! Refuses a log in which unread lines, types or names hide all elections or all replication.
 //!
-//! A log may also lack them because its program does not have them yet. So a refusal needs a *suspect*: something
-//! unread that can be what is missing.
+//! A report on such a log would find nothing wrong, only because the judge has seen so little. But a log may also lack
+//! elections or entries because its program does not have them yet. So a refusal needs both:
+//!
+//! 1. The judge has read no message of Raft, no request for a vote, or no entry.
+//! 2. There is a *suspect*: something unread that can be what is missing. The refusal names it, and says what to do.
+//!
+//! For example, a log has heartbeats, but no RequestVote. If a request of the unknown type `campaign`, with a term,
+//! comes before them, the user is asked what `campaign` means. Without such a request, the log gets its report.
 
-use crate::message::{Append, Message};
+use crate::message::Message;
 use crate::read::{BLANK, Decoded, Mapping, ReadError, printable};
 use crate::rules::{Gap, Judge};
 
-/// A line, and the name in it that the judge does not know.
-type Suspect = (u64, String);
-
-/// What the judge has read of elections and replication, and the suspects for the rest.
+/// What the judge has read of Raft, and the suspects for the rest.
 #[derive(Debug, Default)]
 pub(crate) struct Coverage {
-    /// Whether the recorder says that the log may lack the first election.
-    pub(crate) began_earlier: bool,
+    /// Whether the judge has read any message of Raft.
     has_raft: bool,
+    unknown_types: UnknownTypes,
+    elections: Elections,
+    replication: Replication,
+}
+
+/// A name that the judge does not know, and its line. It names a type, a server, or some fields.
+#[derive(Debug)]
+struct Suspect {
+    line: u64,
+    name: String,
+}
+
+/// The first requests of a type that the judge does not know, from the weakest suspect to the strongest.
+#[derive(Debug, Default)]
+struct UnknownTypes {
+    /// The first of all.
+    any: Option<Suspect>,
+    /// The first that may be a request of Figure 2.
+    like_raft: Option<Suspect>,
+    /// The first of those that also seems to bring entries.
+    with_entries: Option<Suspect>,
+}
+
+/// What the log shows of elections.
+#[derive(Debug, Default)]
+struct Elections {
+    /// Whether the judge has read a request for a vote. Then no suspect matters.
     has_votes: bool,
+    /// Whether the recorder says that the log may lack the first election.
+    began_earlier: bool,
+    /// The first server outside `nodes` in what may be a request for a vote.
+    unlisted_server: Option<Suspect>,
+}
+
+/// What the log shows of replication.
+#[derive(Debug, Default)]
+struct Replication {
+    /// Whether the judge has read an entry in an AppendEntries. Then no suspect matters.
     has_entries: bool,
-    /// The first AppendEntries, and its line.
-    first_append: Option<(u64, Append)>,
-    /// The first unknown type, the first that resembles Raft, and the first that seems to bring entries.
-    unknown_type: Option<Suspect>,
-    raft_like_type: Option<Suspect>,
-    type_with_entries: Option<Suspect>,
-    /// The first names outside `nodes` in what may be a request for a vote, and an AppendEntries.
-    unlisted_in_vote: Option<Suspect>,
-    unlisted_in_append: Option<Suspect>,
-    /// The unread fields that may hold an entry, and whether a request has named an entry that only they explain.
-    payload: Option<Suspect>,
-    needs_payload: bool,
+    first_append: Option<FirstAppend>,
+    /// The first server outside `nodes` in what may be an AppendEntries.
+    unlisted_server: Option<Suspect>,
+    /// The fields of a request that the judge has not read, and that may hold an entry.
+    unread_fields: Option<Suspect>,
+    /// Whether a request has since referred to an entry that can have travelled only in unread fields.
+    needs_unread_fields: bool,
+}
+
+/// The first AppendEntries that the judge has read, with or without entries.
+#[derive(Clone, Copy, Debug)]
+struct FirstAppend {
+    line: u64,
+    /// Whether no entry comes before it in the leader's log.
+    is_at_start_of_log: bool,
 }
 
 impl Coverage {
+    /// Notes that the recorder says that the log may lack the first election.
+    pub(crate) fn observe_late_start(&mut self) {
+        self.elections.began_earlier = true;
+    }
+
     /// Notes a message of the type `name`, before the judge gets it.
     pub(crate) fn observe(&mut self, line: u64, name: &str, decoded: &Decoded<'_>, judge: &Judge) {
         self.has_raft |= decoded.message.is_raft();
-        let logs = &judge.leader_logs;
-        let mut names_entry = false;
-        match decoded.message {
-            Message::RequestVote(vote) => {
-                self.has_votes = true;
-                names_entry = logs.is_entry(vote.last_log);
-            }
-            Message::PreVote(_) => self.has_votes |= decoded.details.is_vague,
-            Message::AppendEntries(append) => {
-                self.first_append.get_or_insert((line, append));
-                self.has_entries |= append.entries() > 0;
-                names_entry = logs.is_entry(append.prev_log) || append.leader_commit > logs.origin().max(0);
-            }
-            _ => {}
-        }
-        if decoded.is_unknown_request {
-            self.observe_unknown(line, name, decoded);
-        }
-        // A heartbeat may have unread fields too, but a request with an entry has more.
-        if decoded.payload.len() > self.payload.as_ref().map_or(0, |(_, names)| names.len()) {
-            self.payload = Some((line, decoded.payload.clone()));
-        }
-        let began_empty = self.has_votes && judge.verdicts.line_of(Gap::LateStart).is_none();
-        self.needs_payload |= self.payload.is_some() && names_entry && began_empty;
-    }
+        self.unknown_types.observe(line, name, decoded);
+        self.elections.observe(decoded);
+        self.replication.observe(line, decoded);
 
-    /// Returns whether unread fields may hold all entries. A later readable entry ends that.
-    pub(crate) fn may_hide_entries(&self) -> bool {
-        self.payload.is_some() && !self.has_entries
-    }
-
-    fn observe_unknown(&mut self, line: u64, name: &str, decoded: &Decoded<'_>) {
-        let suspect = || (line, printable(name));
-        self.unknown_type.get_or_insert_with(suspect);
-        if decoded.resembles_raft {
-            self.raft_like_type.get_or_insert_with(suspect);
-            if decoded.gaps.iter().any(|(gap, _)| *gap == Gap::HiddenLog) {
-                self.type_with_entries.get_or_insert_with(suspect);
-            }
+        // If the recording began with empty logs, each entry that a request refers to has travelled in it.
+        let began_empty = self.elections.has_votes && judge.verdicts.line_of(Gap::LateStart).is_none();
+        if began_empty && self.replication.unread_fields.is_some() && refers_to_entry(decoded.message, judge)
+        {
+            self.replication.needs_unread_fields = true;
         }
     }
 
     /// Notes a request that seems to be one of Raft, although the first line does not list the server `name`.
     pub(crate) fn observe_unlisted(&mut self, line: u64, name: &str, message: Message) {
-        let suspect = match message {
-            Message::RequestVote(_) | Message::PreVote(_) => &mut self.unlisted_in_vote,
-            _ => &mut self.unlisted_in_append,
+        let first = match message {
+            Message::RequestVote(_) | Message::PreVote(_) => &mut self.elections.unlisted_server,
+            _ => &mut self.replication.unlisted_server,
         };
-        suspect.get_or_insert_with(|| (line, printable(name)));
+        keep_first(first, line, name);
+    }
+
+    /// Returns whether unread fields may hold all entries. A later readable entry ends that.
+    pub(crate) fn may_hide_entries(&self) -> bool {
+        self.replication.unread_fields.is_some() && !self.replication.has_entries
     }
 
     /// Names the unread fields of a log that seems to have no entries.
     pub(crate) fn end(&self, judge: &mut Judge) {
-        if let Some((line, names)) = &self.payload
-            && !self.has_entries
+        if let Some(fields) = &self.replication.unread_fields
+            && !self.replication.has_entries
         {
-            judge.verdicts.gap(Gap::PossibleEntry, *line, names);
+            judge.verdicts.gap(Gap::PossibleEntry, fields.line, &fields.name);
         }
     }
 
     /// Refuses a log whose servers exchange only unknown messages.
     pub(crate) fn check_any_raft(&self, mapping: &Mapping) -> Result<(), ReadError> {
-        match self.raft_like_type.as_ref().or(self.unknown_type.as_ref()) {
+        match self.unknown_types.like_raft_or_any() {
             Some(suspect) if !self.has_raft => Err(ask_for_type(suspect, "message of Raft", BLANK, mapping)),
             _ => Ok(()),
         }
@@ -107,66 +129,139 @@ impl Coverage {
     /// Refuses a log without elections or replication, if it has a suspect for them.
     pub(crate) fn check(&self, judge: &Judge, mapping: &Mapping) -> Result<(), ReadError> {
         if let Some(line) = judge.verdicts.line_of(Gap::JoinedLines)
-            && !(self.has_votes && self.has_entries)
+            && !(self.elections.has_votes && self.replication.has_entries)
         {
             return Err(ReadError::at(
                 line,
                 "this line has several events; end each event with a line break",
             ));
         }
-        if !self.has_votes {
-            self.check_hidden_votes(mapping)?;
+        self.elections.check(&self.unknown_types, self.replication.first_append, mapping)?;
+        self.replication.check(&self.unknown_types, mapping)
+    }
+}
+
+impl UnknownTypes {
+    fn observe(&mut self, line: u64, name: &str, decoded: &Decoded<'_>) {
+        if !decoded.is_unknown_request {
+            return;
         }
-        if !self.has_entries {
-            self.check_hidden_entries(mapping)?;
+        keep_first(&mut self.any, line, name);
+        if decoded.resembles_raft {
+            keep_first(&mut self.like_raft, line, name);
+            if decoded.gaps.iter().any(|(gap, _)| *gap == Gap::HiddenLog) {
+                keep_first(&mut self.with_entries, line, name);
+            }
         }
-        Ok(())
     }
 
-    fn check_hidden_votes(&self, mapping: &Mapping) -> Result<(), ReadError> {
-        if let Some(suspect) = &self.unlisted_in_vote {
+    fn like_raft_or_any(&self) -> Option<&Suspect> {
+        self.like_raft.as_ref().or(self.any.as_ref())
+    }
+}
+
+impl Elections {
+    fn observe(&mut self, decoded: &Decoded<'_>) {
+        self.has_votes |= match decoded.message {
+            Message::RequestVote(_) => true,
+            // A vague one may be a real request for a vote.
+            Message::PreVote(_) => decoded.details.is_vague,
+            _ => false,
+        };
+    }
+
+    /// Refuses a log without votes, if an unlisted server or an unknown type may hide them.
+    fn check(
+        &self,
+        types: &UnknownTypes,
+        first_append: Option<FirstAppend>,
+        mapping: &Mapping,
+    ) -> Result<(), ReadError> {
+        if self.has_votes {
+            return Ok(());
+        }
+        if let Some(suspect) = &self.unlisted_server {
             return Err(ask_for_server(suspect, "RequestVote"));
         }
-        let Some((first_line, first)) = self.first_append else { return Ok(()) };
+        // Only a leader shows that there was an election.
+        let Some(append) = first_append else { return Ok(()) };
         // The recording of a leader with an empty log has hardly begun late, so any unknown type may be its election.
-        let any_type = if first.prev_log.term <= 0 { self.unknown_type.as_ref() } else { None };
+        let suspect =
+            if append.is_at_start_of_log { types.like_raft_or_any() } else { types.like_raft.as_ref() };
         // An election comes before its leader's first message.
-        if let Some(suspect @ (line, _)) = self.raft_like_type.as_ref().or(any_type)
-            && *line < first_line
+        if let Some(suspect) = suspect
+            && suspect.line < append.line
             && !self.began_earlier
         {
             return Err(ask_for_type(suspect, "RequestVote", BLANK, mapping));
         }
         Ok(())
     }
+}
 
-    fn check_hidden_entries(&self, mapping: &Mapping) -> Result<(), ReadError> {
-        if let Some(suspect) = &self.type_with_entries {
+impl Replication {
+    fn observe(&mut self, line: u64, decoded: &Decoded<'_>) {
+        if let Message::AppendEntries(append) = decoded.message {
+            self.first_append
+                .get_or_insert(FirstAppend { line, is_at_start_of_log: append.prev_log.term <= 0 });
+            self.has_entries |= append.entries() > 0;
+        }
+        // A heartbeat may have unread fields too, but a request with an entry has more.
+        if decoded.payload.len() > self.unread_fields.as_ref().map_or(0, |fields| fields.name.len()) {
+            self.unread_fields = Some(Suspect { line, name: decoded.payload.clone() });
+        }
+    }
+
+    /// Refuses a log without entries, if an unknown type, an unlisted server or unread fields may hide them.
+    fn check(&self, types: &UnknownTypes, mapping: &Mapping) -> Result<(), ReadError> {
+        if self.has_entries {
+            return Ok(());
+        }
+        if let Some(suspect) = &types.with_entries {
             return Err(ask_for_type(suspect, "entries", "append_entries", mapping));
         }
         if self.first_append.is_none() {
-            if let Some(suspect) = &self.unlisted_in_append {
+            if let Some(suspect) = &self.unlisted_server {
                 return Err(ask_for_server(suspect, "AppendEntries"));
             }
-            if let Some(suspect) = &self.raft_like_type {
+            if let Some(suspect) = &types.like_raft {
                 return Err(ask_for_type(suspect, "AppendEntries", BLANK, mapping));
             }
         }
-        if let Some((line, names)) = &self.payload
-            && self.needs_payload
-        {
-            let problem = format!(
-                "the servers have entries, but the judge finds none in any message, and has not read \"{names}\" here; \
-                 log the entries of an AppendEntries as a list \"entries\" of objects with \"term\" and \"command\", \
-                 or list a field that holds no entry under \"ignore\" in a mapping file"
-            );
-            return Err(ReadError::at(*line, problem));
+        match &self.unread_fields {
+            Some(suspect) if self.needs_unread_fields => Err(ask_for_entries(suspect)),
+            _ => Ok(()),
         }
-        Ok(())
     }
 }
 
-fn ask_for_server((line, name): &Suspect, missing: &str) -> ReadError {
+/// Makes this name the suspect, unless there is one already.
+fn keep_first(first: &mut Option<Suspect>, line: u64, name: &str) {
+    first.get_or_insert_with(|| Suspect { line, name: printable(name) });
+}
+
+/// Returns whether a request shows that its sender has an entry.
+fn refers_to_entry(message: Message, judge: &Judge) -> bool {
+    let logs = &judge.leader_logs;
+    match message {
+        Message::RequestVote(vote) => logs.is_entry(vote.last_log),
+        Message::AppendEntries(append) => {
+            logs.is_entry(append.prev_log) || append.leader_commit > logs.origin().max(0)
+        }
+        _ => false,
+    }
+}
+
+fn ask_for_entries(Suspect { line, name }: &Suspect) -> ReadError {
+    let problem = format!(
+        "the servers have entries, but the judge finds none in any message, and has not read \"{name}\" here; \
+         log the entries of an AppendEntries as a list \"entries\" of objects with \"term\" and \"command\", \
+         or list a field that holds no entry under \"ignore\" in a mapping file"
+    );
+    ReadError::at(*line, problem)
+}
+
+fn ask_for_server(Suspect { line, name }: &Suspect, missing: &str) -> ReadError {
     let problem = format!(
         "\"{name}\" is not among the \"nodes\" of the first line, and the judge finds no {missing} between those; \
          give each server the same name in \"nodes\", \"src\" and \"dest\""
@@ -175,7 +270,7 @@ fn ask_for_server((line, name): &Suspect, missing: &str) -> ReadError {
 }
 
 /// Asks what a type means, and proposes `kind`.
-fn ask_for_type((line, name): &Suspect, missing: &str, kind: &str, mapping: &Mapping) -> ReadError {
+fn ask_for_type(Suspect { line, name }: &Suspect, missing: &str, kind: &str, mapping: &Mapping) -> ReadError {
     let reason = format!("cannot read this message, and the judge finds no {missing} in the log");
     if name.is_empty() {
         return ReadError::at(
