@@ -1,8 +1,9 @@
 //! An answer to a question, as a value. It is the same in every language, and whatever words the choices have.
 
+use mini_raft_protocol::NodeId;
 use serde::{Deserialize, Serialize};
 
-use crate::lesson::{Decision, Mark, RightAnswer};
+use crate::lesson::{Decision, Mark};
 
 /// What a student has chosen, marked or typed. An answer has any number of these, in any order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,19 +17,19 @@ pub enum AnswerPart {
 }
 
 impl AnswerPart {
-    /// Returns the parts of the right answer.
-    pub fn all_of(answer: RightAnswer) -> Vec<AnswerPart> {
-        match answer {
-            RightAnswer::Choice(position) => vec![AnswerPart::Choice(position)],
-            RightAnswer::Choices(positions) => positions.into_iter().map(AnswerPart::Choice).collect(),
-            RightAnswer::Number(number) => vec![AnswerPart::Number(number)],
-            RightAnswer::Nodes(nodes) => nodes.into_iter().map(Mark::Node).map(AnswerPart::Mark).collect(),
-            RightAnswer::Entries(_, entries) => {
-                entries.into_iter().map(Mark::Entry).map(AnswerPart::Mark).collect()
-            }
-            RightAnswer::Marks(marks) => marks.into_iter().map(AnswerPart::Mark).collect(),
-            RightAnswer::Decision(decision) => vec![AnswerPart::Decision(decision)],
-        }
+    /// Returns the answer that picks the choices at these positions.
+    pub fn choices(positions: Vec<usize>) -> Vec<AnswerPart> {
+        positions.into_iter().map(AnswerPart::Choice).collect()
+    }
+
+    /// Returns the answer that consists of these marks.
+    pub fn marks(marks: Vec<Mark>) -> Vec<AnswerPart> {
+        marks.into_iter().map(AnswerPart::Mark).collect()
+    }
+
+    /// Returns the answer that marks these nodes.
+    pub fn nodes(nodes: Vec<NodeId>) -> Vec<AnswerPart> {
+        nodes.into_iter().map(|node| AnswerPart::Mark(Mark::Node(node))).collect()
     }
 }
 

@@ -29,7 +29,7 @@ pub const CITIES: [&str; 4] = ["Oslo", "Paris", "Rome", "Seoul"];
 /// The clients that send the visitor's requests. Each has one request open at a time. More open requests would have too
 /// many possible orders for the check of linearizability.
 pub const CLIENTS: [&str; 8] = ["you", "you2", "you3", "you4", "you5", "you6", "you7", "you8"];
-/// The clients that send requests for the visitor in lessons, and in the links of earlier releases.
+/// The clients that send requests for the visitor in lessons. Stored links have them too.
 const GUESTS: [&str; 3] = ["guest", "guest2", "guest3"];
 /// A request has waited in vain after this time. In Play, a majority would have answered by then.
 const STALLED_AFTER: Micros = Micros::from_millis(330);

@@ -12,7 +12,6 @@ use mini_raft_sim::servers::{is_overruled, reaches, voting_node};
 use crate::moves::by_hand::END_WAITING;
 
 /// Returns the commands with which a future begins. They also end a wait, during which nothing would happen.
-#[doc(hidden)] // For the page only; not promised.
 pub fn commands_of_future(world: &World, seed: u64) -> Vec<Command> {
     let mut commands = vec![Command::Chance { seed }];
     if world.waits() {

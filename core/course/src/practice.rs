@@ -12,7 +12,6 @@ use mini_raft_sim::scenario::{Scenario, Step};
 use mini_raft_sim::servers::{log_of, running};
 use mini_raft_sim::swarm;
 
-use crate::lesson::guide::{About, Guide};
 use crate::lesson::{Lesson, Mark, Prediction, Question, StartingPoint};
 use crate::what_if::ballot::ballot;
 use crate::what_if::risk::{Risk, risk};
@@ -164,7 +163,7 @@ fn election_question(scenario: &Scenario, run: &Run) -> Option<Lesson> {
         ),
         None => translatable!("Nobody leads. Mark every server that could win an election now."),
     };
-    Some(lesson(scenario, steps, at, Question::CouldWin(at), (ask, leader)))
+    Some(lesson(scenario, steps, at, Question::CouldWin { at, all_back: false }, (ask, leader)))
 }
 
 /// Asks which entries of a server can still be lost, if a server has a few of them.
@@ -241,7 +240,7 @@ fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, as
     scenario.steps.retain(|step| step.at <= at);
     scenario.steps.extend(more);
     let (title, because) = match answer {
-        Question::CouldWin(_) => (translatable!("Who could win?"), VOTES),
+        Question::CouldWin { .. } => (translatable!("Who could win?"), VOTES),
         Question::CouldBeLost(_) => (translatable!("What can still be lost?"), MAJORITY),
         _ => (translatable!("What does a crash take away?"), DISK),
     };
@@ -249,27 +248,17 @@ fn lesson(scenario: &Scenario, more: Vec<Step>, at: Micros, answer: Question, as
         Question::CouldBeLost(node) | Question::Forgotten(node) => Some(vec![node.to_string()]),
         _ => None,
     };
-    let question_about = About { names, ..About::default() };
-    let because = because.to_owned();
     let (words, node) = ask;
     let ask = node.map_or_else(|| words.to_owned(), |node| words.replace("{node}", &node.to_string()));
-    Lesson {
-        title: title.to_owned(),
-        idea: because.clone(),
-        start: StartingPoint { scenario, at },
-        cards: Vec::new(),
-        prediction: Prediction { before: 1, ask, answer, because },
-        tasks: Vec::new(),
-        steps: Vec::new(),
-        until: at,
-        guide: Guide { question_about, ask_template: node.map(|node| (words, node)), ..Guide::default() },
-    }
+    let mut prediction = Prediction::new(ask, answer, because.to_owned());
+    prediction.ask_template = node.map(|node| (words, node));
+    prediction.ask_about.names = names;
+    Lesson::of_question(title.to_owned(), StartingPoint::new(scenario, at), prediction, at)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lesson::RightAnswer;
 
     /// Neither everything nor nothing is right, and a number always gives the same question.
     #[test]
@@ -277,13 +266,8 @@ mod tests {
         for number in 1..=24 {
             let lesson = question(number);
             assert_eq!(question(number), lesson);
-            let timeline = lesson.begin(&mut Vec::new());
-            let marks = lesson.prediction.answer.marks(timeline.present().world()).len();
-            let right = match lesson.answer() {
-                Some(RightAnswer::Nodes(nodes)) => nodes.len(),
-                Some(RightAnswer::Marks(marks)) => marks.len(),
-                other => panic!("{number}: {other:?}"),
-            };
+            let marks = lesson.prediction.answer.marks(lesson.when_asked().world()).len();
+            let right = lesson.answer().expect("it has an answer").len();
             assert!(right > 0 && right < marks, "{number}: {right} of {marks}");
         }
     }

@@ -18,7 +18,6 @@ use mini_raft_sim::servers::log_of;
 
 use crate::decision::situation::Situation;
 use crate::decision::{Case, Consequence, Content};
-use crate::lesson::guide::Guide;
 use crate::lesson::{Lesson, Prediction, Question, StartingPoint};
 use crate::parts::{Part, Parts};
 
@@ -313,21 +312,12 @@ impl Search {
             }
         };
         let answer = Question::Decides { node, from: None };
-        Some(Lesson {
-            title: title.to_owned(),
-            idea: String::new(),
-            start: StartingPoint { scenario, at },
-            cards: Vec::new(),
-            // The page gives the reason, from the facts of the case.
-            prediction: Prediction { before: 1, ask: ask.to_owned(), answer, because: String::new() },
-            tasks: Vec::new(),
-            steps: Vec::new(),
-            until,
-            guide: Guide {
-                hides: Parts::of(&[Part::Clients, Part::ReplicationMarks, Part::WhatIf]),
-                ..Guide::default()
-            },
-        })
+        // The page gives the reason, from the facts of the case.
+        let prediction = Prediction::new(ask.to_owned(), answer, String::new());
+        let mut lesson =
+            Lesson::of_question(title.to_owned(), StartingPoint::new(scenario, at), prediction, until);
+        lesson.hides = Parts::of(&[Part::Clients, Part::ReplicationMarks, Part::WhatIf]);
+        Some(lesson)
     }
 
     /// Whether the lesson asks about this case, and its usual mistake does harm where that is demanded.

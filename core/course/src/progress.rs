@@ -16,7 +16,7 @@ pub fn name_of_own(file: &str) -> String {
     format!("{OWN}{:016x}", Fnv1a::default().bytes(file.trim().as_bytes()).finish())
 }
 
-/// The progress, as a file has it. Files of earlier versions lack all fields but `lessons`, and `missed` there.
+/// The progress, as a file has it. A file may lack all fields but `lessons`, and `missed` there.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Progress {
     /// The progress in each lesson that was begun, by the name of the lesson. A question has the name of its sheet, a dot,
@@ -61,7 +61,7 @@ pub struct LessonProgress {
     pub at: usize,
     /// The prediction, in the words that it had then. `None` until the student has answered.
     pub said: Option<String>,
-    /// The same as a value. `None` if an earlier release has stored it, which knew only the words.
+    /// The same as a value. `None` if the stored progress has only the words.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<Vec<AnswerPart>>,
     /// Whether the run has shown the answer.

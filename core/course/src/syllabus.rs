@@ -69,8 +69,7 @@ impl Syllabus {
     /// The lessons with their names. The position of a lesson is its number.
     pub fn lessons(&self) -> &[(&'static str, Lesson)] {
         self.lessons.get_or_init(|| {
-            let all = lesson::INTRODUCTION.iter().chain(lesson::library());
-            all.map(|builtin| (builtin.stem, builtin.lesson())).collect()
+            lesson::library().iter().map(|builtin| (builtin.stem, builtin.lesson())).collect()
         })
     }
 
@@ -166,12 +165,12 @@ impl Syllabus {
                 Parts::ALL.without(Parts::of(&[Part::Requests, Part::RequestOptions, Part::Checks]))
             }
         };
-        known.without(lesson.guide.hides.with(Part::Laboratory).with(Part::TimerSettings))
+        known.without(lesson.hides.with(Part::Laboratory).with(Part::TimerSettings))
     }
 
     fn parts_of_first_lessons(&self, count: usize) -> Parts {
         let lessons = self.lessons().iter().take(count);
-        lessons.fold(Parts::default(), |parts, (_, lesson)| parts.union(lesson.guide.introduced()))
+        lessons.fold(Parts::default(), |parts, (_, lesson)| parts.union(lesson.introduced()))
     }
 
     /// What comes after a unit.
@@ -239,7 +238,7 @@ fn seconds(lesson: &Lesson) -> usize {
     const SECONDS_TO_ANSWER: usize = 20;
     const SECONDS_TO_WATCH_A_PAGE: usize = 3;
     const SECONDS_FOR_A_STEP_OF_A_TASK: usize = 20;
-    let pages = &lesson.guide.cards;
+    let pages = &lesson.card_pages;
     let others = [&lesson.prediction.ask, &lesson.prediction.because, &lesson.idea];
     let texts = pages.iter().map(|page| &page.say).chain(others);
     let words: usize = texts.map(|text| words::count(text)).sum();
@@ -258,7 +257,7 @@ fn question_name(sheet: &str, name: &str) -> String {
 
 /// The inspector does not count: a card that selects something introduces it, without its author asking for that.
 fn introduces_its_parts(lesson: &Lesson) -> bool {
-    lesson.guide.introduced().without(Parts::of(&[Part::Inspector])) != Parts::default()
+    lesson.introduced().without(Parts::of(&[Part::Inspector])) != Parts::default()
 }
 
 #[cfg(test)]
@@ -278,20 +277,20 @@ mod tests {
     }
 
     #[test]
-    fn the_readme_lists_the_course() {
-        let readme = include_str!("../../../README.md");
+    fn the_manual_lists_the_course() {
+        let manual = include_str!("../../../docs/course.md");
         let syllabus = Syllabus::default();
         let lessons = syllabus.lessons();
 
         let size = format!("has {} lessons", lessons.len());
-        assert!(readme.contains(&size), "README.md must say that the course {size}");
+        assert!(manual.contains(&size), "docs/course.md must say that the course {size}");
 
         let mut list = String::new();
         for (number, (name, lesson)) in lessons.iter().enumerate() {
             list += &format!("{number}. {} ({})\n", lesson.title, subject(name));
         }
         // Git may check the file out with the line ends of Windows.
-        let readme = readme.replace("\r\n", "\n");
-        assert!(readme.contains(&format!("\n\n{list}\n")), "README.md must have this list:\n{list}");
+        let manual = manual.replace("\r\n", "\n");
+        assert!(manual.contains(&format!("\n\n{list}\n")), "docs/course.md must have this list:\n{list}");
     }
 }

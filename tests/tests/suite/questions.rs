@@ -1,13 +1,14 @@
 //! The sheets of questions between the lessons: each question has an answer, and the answer is what happens in runs.
 
 use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::lesson::{Decision, Lesson, Logs, Mark, Question, RightAnswer, builtin, library, sheets};
+use mini_raft_core::lesson::{Decision, Lesson, Logs, Mark, Question, library, sheets};
 use mini_raft_core::raft::{EntryId, Index, Log, NodeId};
 use mini_raft_core::run::Run;
 use mini_raft_core::scenario::Scenario;
 use mini_raft_core::sim::{Command, Machine, Setup, Target};
 use mini_raft_core::swarm;
 use mini_raft_core::time::Micros;
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_tests::files::read;
 use mini_raft_tests::played::Played;
 
@@ -22,15 +23,13 @@ fn every_question_has_an_answer_that_is_not_trivial() {
         let mut run = lesson.run();
         run.run_until(lesson.start.at, &mut Vec::new());
         let question = &lesson.prediction.answer;
-        let (right, all) = match (lesson.answer(), question) {
-            (Some(RightAnswer::Choice(_)), Question::Choices(choices)) => (1, choices.len()),
-            (Some(RightAnswer::Choices(right)), Question::Several(choices)) => (right.len(), choices.len()),
-            (Some(RightAnswer::Choices(right)), Question::Logs(logs)) => (right.len(), logs.logs.len()),
-            (Some(RightAnswer::Nodes(right)), _) => (right.len(), question.marks(run.world()).len()),
-            (Some(RightAnswer::Marks(right)), _) => (right.len(), question.marks(run.world()).len()),
+        let right = lesson.answer().unwrap_or_else(|| panic!("{name} has no answer")).len();
+        let all = match question {
+            Question::Choices(choices) | Question::Several(choices) => choices.len(),
+            Question::Logs(logs) => logs.logs.len(),
             // The student chooses one of several decisions.
-            (Some(RightAnswer::Decision(_)), _) => continue,
-            other => panic!("{name}: {other:?}"),
+            Question::Decides { .. } => continue,
+            _ => question.marks(run.world()).len(),
         };
         assert!(right > 0 && right < all, "{name}: {right} of {all}: {:?}", lesson.answer());
     }
@@ -43,10 +42,10 @@ fn names_are_unique_and_sheets_come_after_lessons() {
     names.sort();
     names.dedup();
     assert_eq!(names.len(), count);
-    assert!(sheets().iter().all(|(stem, sheet)| {
-        sheet.after <= library().len() && library()[sheet.after - 1].stem[..2] == stem[..2]
-    }));
-    assert!(builtin("05_questions").is_none(), "a sheet is not a lesson");
+    for (stem, sheet) in sheets() {
+        assert_eq!(library()[sheet.after].stem[..2], stem[..2]);
+        assert!(library().iter().all(|lesson| lesson.stem != stem), "a sheet is not a lesson");
+    }
 }
 
 /// What the sheets explain is what their runs show.
@@ -55,26 +54,26 @@ fn the_answers_are_those_that_the_sheets_explain() {
     let entries = |ids: &[(u64, u64)]| -> Vec<Mark> {
         ids.iter().map(|(term, index)| Mark::Entry(EntryId::new(*term, *index))).collect()
     };
-    let nodes = |ids: &[u32]| RightAnswer::Nodes(ids.iter().copied().map(NodeId).collect());
+    let nodes = |ids: &[u32]| AnswerPart::nodes(ids.iter().copied().map(NodeId).collect());
     let after_a_crash = [entries(&[(1, 3)]), vec![Mark::CommitIndex(Index(2))]].concat();
     let expected = [
-        ("single-logs", RightAnswer::Choices(vec![0, 2, 4])),
-        ("logs-beside-a-leader", RightAnswer::Choices(vec![0, 2, 4])),
-        ("two-of-five", RightAnswer::Choice(0)),
-        ("entries-of-a-minority", RightAnswer::Marks(entries(&[(1, 4), (1, 5)]))),
-        ("a-crashed-leaders-entry", RightAnswer::Choice(0)),
-        ("late-message", RightAnswer::Decision(Decision::AcceptEntries { removed: Vec::new() })),
-        ("next-index", RightAnswer::Choice(0)),
+        ("single-logs", AnswerPart::choices(vec![0, 2, 4])),
+        ("logs-beside-a-leader", AnswerPart::choices(vec![0, 2, 4])),
+        ("two-of-five", vec![AnswerPart::Choice(0)]),
+        ("entries-of-a-minority", AnswerPart::marks(entries(&[(1, 4), (1, 5)]))),
+        ("a-crashed-leaders-entry", vec![AnswerPart::Choice(0)]),
+        ("late-message", vec![AnswerPart::Decision(Decision::AcceptEntries { removed: Vec::new() })]),
+        ("next-index", vec![AnswerPart::Choice(0)]),
         ("highest-term", nodes(&[1, 2])),
-        ("safe-to-execute", RightAnswer::Marks(entries(&[(2, 2), (2, 3), (4, 4)]))),
-        ("isolated-leader", RightAnswer::Choices(vec![0, 2])),
-        ("longer-but-older", RightAnswer::Decision(Decision::RefuseVote)),
-        ("old-entry-on-a-majority", RightAnswer::Decision(Decision::CommitIndex(Index(2)))),
-        ("executed-again", RightAnswer::Choice(0)),
-        ("after-a-crash", RightAnswer::Marks(after_a_crash)),
-        ("stubborn-candidate", RightAnswer::Choice(0)),
+        ("safe-to-execute", AnswerPart::marks(entries(&[(2, 2), (2, 3), (4, 4)]))),
+        ("isolated-leader", AnswerPart::choices(vec![0, 2])),
+        ("longer-but-older", vec![AnswerPart::Decision(Decision::RefuseVote)]),
+        ("old-entry-on-a-majority", vec![AnswerPart::Decision(Decision::CommitIndex(Index(2)))]),
+        ("executed-again", vec![AnswerPart::Choice(0)]),
+        ("after-a-crash", AnswerPart::marks(after_a_crash)),
+        ("stubborn-candidate", vec![AnswerPart::Choice(0)]),
     ];
-    let found: Vec<(String, Option<RightAnswer>)> =
+    let found: Vec<(String, Option<Vec<AnswerPart>>)> =
         questions().into_iter().map(|(name, lesson)| (name, lesson.answer())).collect();
     let expected = expected.map(|(name, answer)| (name.to_owned(), Some(answer)));
     assert_eq!(found, expected);

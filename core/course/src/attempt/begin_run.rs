@@ -84,7 +84,7 @@ impl Attempt {
 
     /// Begins the run that shows what a wrong answer would cause, just before the message of the question arrives.
     pub fn begin_consequence(&mut self, consequence: &Consequence) -> NewRun {
-        let start = StartingPoint { scenario: consequence.scenario.clone(), at: self.lesson.start.at };
+        let start = StartingPoint::new(consequence.scenario.clone(), self.lesson.start.at);
         let at = Micros(consequence.decided_at.0.saturating_sub(APPROACH.0)).max(start.at);
         let mut events = Vec::new();
         let mut timeline = start.begin(self.script().checks, &mut events);
@@ -134,7 +134,7 @@ impl Attempt {
             // These texts describe the script's run, whatever the student has done to this one.
             Page::Question | Page::Answer => true,
             // Without conditions, the script has no moment for each card, so only the student moves the run.
-            Page::Card(_) => self.lesson.guide.cards.iter().any(|page| page.when.is_some()),
+            Page::Card(_) => self.lesson.card_pages.iter().any(|page| page.when.is_some()),
         }
     }
 
@@ -154,12 +154,7 @@ impl Attempt {
 
     /// The sites of the current page's run.
     pub fn sites(&self) -> &[Site] {
-        let guide = &self.lesson.guide;
-        match self.run_of_page() {
-            RunOf::Cards(Some(scene)) => &guide.scenes[scene].sites,
-            RunOf::Task(task) => guide.tasks_sites.get(task).and_then(Option::as_ref).unwrap_or(&guide.sites),
-            RunOf::Cards(None) => &guide.sites,
-        }
+        &self.script().start.sites
     }
 
     /// The script of the current page's run.
@@ -181,7 +176,7 @@ impl Attempt {
 
     /// Returns the run that the current page needs, which need not be the one that was begun last.
     fn run_of_page(&self) -> RunOf {
-        let cards = &self.lesson.guide.cards;
+        let cards = &self.lesson.card_pages;
         match (self.page(), self.state.run_of) {
             (Page::Card(page), _) => RunOf::Cards(cards[page].scene),
             (Page::Task(task), _) => RunOf::Task(task),
@@ -229,7 +224,7 @@ impl<'l> Script<'l> {
             }
             RunOf::Cards(scene) => {
                 let checks = judged_pages(lesson, scene).map(|(_, check)| check.clone()).collect();
-                match scene.map(|scene| &lesson.guide.scenes[scene]) {
+                match scene.map(|scene| &lesson.scenes[scene]) {
                     Some(own) => Script { start: &own.start, steps: &own.steps, until: own.until, checks },
                     None => {
                         Script { start: &lesson.start, steps: &lesson.steps, until: lesson.until, checks }
@@ -272,15 +267,15 @@ impl<'l> Script<'l> {
 
 /// Returns the pages of this scene that have a condition, in the order of their judges.
 pub(super) fn judged_pages(lesson: &Lesson, scene: Option<usize>) -> impl Iterator<Item = (usize, &Check)> {
-    let pages = lesson.guide.cards.iter().enumerate().filter(move |(_, page)| page.scene == scene);
+    let pages = lesson.card_pages.iter().enumerate().filter(move |(_, page)| page.scene == scene);
     pages.filter_map(|(position, page)| Some((position, page.when.as_ref()?)))
 }
 
 /// Returns when the condition of each page of a card comes true, if everything is done as the lesson says.
 pub(super) fn card_times(lesson: &Lesson) -> Vec<Option<Micros>> {
-    let mut times = vec![None; lesson.guide.cards.len()];
+    let mut times = vec![None; lesson.card_pages.len()];
     // `None` is the lesson's own run.
-    let scenes = (0..lesson.guide.scenes.len()).map(Some).chain([None]);
+    let scenes = (0..lesson.scenes.len()).map(Some).chain([None]);
     for scene in scenes {
         let script = Script::of(lesson, RunOf::Cards(scene));
         if script.checks.is_empty() {

@@ -24,7 +24,7 @@ impl Attempt {
     /// The task to which the lesson's run belongs, if it forbids big moves.
     pub fn task_of_small_moves(&self) -> Option<&Task> {
         let RunOf::Task(task) = self.state.run_of else { return None };
-        self.lesson.guide.only_small_moves.get(task)?.then(|| &self.lesson.tasks[task])
+        self.lesson.tasks.get(task).filter(|task| task.only_small_moves)
     }
 
     /// Whether the lesson's run belongs to a task.

@@ -18,7 +18,7 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::Command;
 use mini_raft_sim::judge::Standing;
-use mini_raft_sim::scenario_reader;
+use mini_raft_sim::scenario;
 use serde::{Deserialize, Serialize};
 
 pub use self::begin_run::NewRun;
@@ -29,8 +29,7 @@ pub use self::own_actions::{Rest, cuts, end_of_requests};
 pub use self::pages::{Page, pages};
 pub use self::shown_moves::ShownMoves;
 use crate::answer::{AnswerPart, is_same_answer};
-use crate::lesson::Lesson;
-use crate::lesson::guide::{About, CardPage, Select};
+use crate::lesson::{About, CardPage, Lesson, Select};
 use crate::parts::{Part, Parts};
 use crate::progress::LessonProgress;
 use crate::reason::Reason;
@@ -147,13 +146,13 @@ impl Attempt {
     /// The current page, if it is one of a card.
     pub fn card(&self) -> Option<&CardPage> {
         let Page::Card(page) = self.page() else { return None };
-        Some(&self.lesson.guide.cards[page])
+        Some(&self.lesson.card_pages[page])
     }
 
     /// The text of the current page. For the answer, this is only the reason.
     pub fn text(&self) -> &str {
         match self.page() {
-            Page::Card(page) => &self.lesson.guide.cards[page].say,
+            Page::Card(page) => &self.lesson.card_pages[page].say,
             Page::Question => &self.lesson.prediction.ask,
             Page::Answer => &self.lesson.prediction.because,
             Page::Task(task) => &self.lesson.tasks[task].say,
@@ -182,7 +181,7 @@ impl Attempt {
         let progress = &self.state.progress;
         match self.page() {
             Page::Card(page) => {
-                let is_unmet = self.lesson.guide.cards[page].when.is_some() && self.met_at.is_none();
+                let is_unmet = self.lesson.card_pages[page].when.is_some() && self.met_at.is_none();
                 if is_unmet && !self.state.has_selected {
                     Action::Demonstrate
                 } else {
@@ -211,7 +210,7 @@ impl Attempt {
     /// Whether the current page is one of a card that has nothing to play or to select.
     pub fn is_only_text(&self) -> bool {
         let Page::Card(page) = self.page() else { return false };
-        let card = &self.lesson.guide.cards[page];
+        let card = &self.lesson.card_pages[page];
         let is_true_at_once = self.card_times[page].is_some_and(|at| at <= self.start_time());
         card.select.is_none() && (card.when.is_none() || is_true_at_once)
     }
@@ -242,30 +241,30 @@ impl Attempt {
 
     /// The names of the servers and clients that the current page is about. `None` if the lesson does not say.
     pub fn subject(&self) -> Option<&[String]> {
-        self.about()?.names.as_deref()
+        self.about().names.as_deref()
     }
 
     /// What the current page is about.
-    pub fn about(&self) -> Option<&About> {
-        let guide = &self.lesson.guide;
+    pub fn about(&self) -> &About {
+        let lesson = &self.lesson;
         match self.page() {
-            Page::Card(page) => Some(&guide.cards[page].about),
-            Page::Question => Some(&guide.question_about),
-            Page::Answer => Some(&guide.answer_about),
-            Page::Task(task) => guide.tasks_about.get(task),
-            Page::Idea => Some(&guide.idea_about),
+            Page::Card(page) => &lesson.card_pages[page].about,
+            Page::Question => &lesson.prediction.ask_about,
+            Page::Answer => &lesson.prediction.answer_about,
+            Page::Task(task) => &lesson.tasks[task].about,
+            Page::Idea => &lesson.idea_about,
         }
     }
 
     /// The picture of the current page. Before the question is answered, a picture of the lesson's run could give the
     /// answer away, so only a page with a run of its own has one.
     pub fn shown_reason(&self) -> Option<Reason> {
-        let guide = &self.lesson.guide;
+        let lesson = &self.lesson;
         match self.page() {
-            Page::Card(page) if self.is_unanswered() && guide.cards[page].scene.is_none() => None,
-            Page::Card(page) => guide.cards[page].shows,
-            Page::Answer => guide.answer_shows,
-            Page::Task(task) => *guide.tasks_show.get(task)?,
+            Page::Card(page) if self.is_unanswered() && lesson.card_pages[page].scene.is_none() => None,
+            Page::Card(page) => lesson.card_pages[page].shows,
+            Page::Answer => lesson.prediction.shows,
+            Page::Task(task) => lesson.tasks[task].shows,
             Page::Question | Page::Idea => None,
         }
     }
@@ -277,7 +276,7 @@ impl Attempt {
 
     /// If all pages before the question have runs of their own, the student has not seen the lesson's sites.
     pub fn could_sites_be_the_answer(&self) -> bool {
-        let cards = &self.lesson.guide.cards;
+        let cards = &self.lesson.card_pages;
         let mut earlier = self.pages.iter().take_while(|page| **page != Page::Question);
         let has_own_run = |page: &Page| matches!(page, Page::Card(card) if cards[*card].scene.is_some());
         self.pages[0] != Page::Question && earlier.all(has_own_run)
@@ -285,22 +284,23 @@ impl Attempt {
 
     /// Whether a page of the lesson introduces sessions, or shows one.
     pub fn is_about_sessions(&self) -> bool {
-        let guide = &self.lesson.guide;
+        let lesson = &self.lesson;
         let session = Some(Reason::Session);
-        guide.cards.iter().any(|page| page.shows == session || page.introduces.terms.contains(&"session"))
-            || guide.answer_shows == session
-            || guide.tasks_show.contains(&session)
+        lesson
+            .card_pages
+            .iter()
+            .any(|page| page.shows == session || page.introduces.terms.contains(&"session"))
+            || lesson.prediction.shows == session
+            || lesson.tasks.iter().any(|task| task.shows == session)
     }
 
     /// The parts that this page introduces.
     pub fn introduced_by(&self, page: Page) -> Parts {
-        let guide = &self.lesson.guide;
-        let introduced = match page {
-            Page::Card(page) => Some(&guide.cards[page].introduces),
-            Page::Task(task) => guide.tasks.get(task),
-            Page::Question | Page::Answer | Page::Idea => None,
-        };
-        introduced.map(|introduced| introduced.parts).unwrap_or_default()
+        match page {
+            Page::Card(page) => self.lesson.card_pages[page].introduces.parts,
+            Page::Task(task) => self.lesson.tasks[task].introduces.parts,
+            Page::Question | Page::Answer | Page::Idea => Parts::default(),
+        }
     }
 
     /// The parts that the pages up to the current one introduce.
@@ -311,7 +311,7 @@ impl Attempt {
 
     /// The actions that the lesson itself uses in the run of the current page.
     pub fn needed_actions(&self) -> Parts {
-        let actions = self.script().steps.iter().map(|step| scenario_reader::Action::of(&step.command));
+        let actions = self.script().steps.iter().map(|step| scenario::Action::of(&step.command));
         actions.map(Part::of_action).fold(Parts::default(), Parts::with)
     }
 
@@ -330,6 +330,6 @@ impl Attempt {
     /// Whether the question comes after the last card, so that its own button must play the run that answers it.
     fn question_shows_answer(&self) -> bool {
         let lesson = &self.lesson;
-        !lesson.cards.is_empty() && lesson.prediction.before > lesson.cards.len()
+        !lesson.is_only_question() && lesson.prediction.before > lesson.card_count()
     }
 }

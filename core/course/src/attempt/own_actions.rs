@@ -7,8 +7,7 @@
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, World};
-use mini_raft_sim::scenario::Step;
-use mini_raft_sim::scenario_reader::Action;
+use mini_raft_sim::scenario::{Action, Step};
 use mini_raft_sim::servers::running;
 
 use super::demo::follows_steps;
@@ -126,7 +125,7 @@ impl Attempt {
 
     fn has_something_to_play(&self) -> bool {
         match self.page() {
-            Page::Card(page) => self.lesson.guide.cards[page].when.is_some() && !self.is_only_text(),
+            Page::Card(page) => self.lesson.card_pages[page].when.is_some() && !self.is_only_text(),
             Page::Question => !self.waits_for_answer() && self.question_shows_answer(),
             Page::Answer | Page::Task(_) | Page::Idea => false,
         }

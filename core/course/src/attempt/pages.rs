@@ -5,7 +5,7 @@ use crate::lesson::{Lesson, Question};
 /// What the card of a lesson shows at one time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Page {
-    /// Something to do or to look at: a position in [`Guide::cards`](crate::lesson::guide::Guide::cards).
+    /// Something to do or to look at: a position in [`Lesson::card_pages`].
     Card(usize),
     /// The question, before the run shows the answer.
     Question,
@@ -22,7 +22,7 @@ pub enum Page {
 /// The question stands before the card that the lesson names. The answer follows the page that reveals it, or else
 /// that card.
 pub fn pages(lesson: &Lesson) -> Vec<Page> {
-    let cards = &lesson.guide.cards;
+    let cards = &lesson.card_pages;
     // The file counts cards from 1.
     let asked_before = lesson.prediction.before - 1;
     let question = cards.partition_point(|page| page.card < asked_before);
@@ -30,7 +30,7 @@ pub fn pages(lesson: &Lesson) -> Vec<Page> {
     let answer = match (revealed, &lesson.prediction.answer) {
         (Some(page), _) => page + 1,
         // The next card would leave the moment that the answer is about.
-        (None, Question::CouldWin(_) | Question::CouldBeLost(_) | Question::Forgotten(_)) => question,
+        (None, Question::CouldWin { .. } | Question::CouldBeLost(_) | Question::Forgotten(_)) => question,
         (None, _) => cards.partition_point(|page| page.card <= asked_before),
     };
     let mut pages: Vec<Page> = (0..cards.len()).map(Page::Card).collect();
@@ -47,7 +47,7 @@ pub fn pages(lesson: &Lesson) -> Vec<Page> {
 /// Returns the step of each page, counted from 0. All pages of a card are one step, and the answer belongs to the step
 /// before it. So a link keeps its meaning when a card gets more pages.
 pub(super) fn steps(lesson: &Lesson, pages: &[Page]) -> Vec<usize> {
-    let cards = &lesson.guide.cards;
+    let cards = &lesson.card_pages;
     let mut steps = Vec::with_capacity(pages.len());
     let mut steps_begun = 0;
     for page in pages {

@@ -47,7 +47,7 @@ impl Attempt {
             }
             Question::Decides { .. } => lesson.case().map(|case| lesson.until.min(case.at + REPLY)),
             // These ask about one moment, and not about what follows it.
-            Question::CouldWin(at) => return Some(*at),
+            Question::CouldWin { at, .. } => return Some(*at),
             Question::CouldBeLost(_) | Question::Forgotten(_) | Question::Logs(_) => {
                 return Some(lesson.start.at);
             }
@@ -65,7 +65,7 @@ impl Attempt {
             if *page == Page::Question {
                 is_asked = true;
             } else if let Page::Card(card) = *page
-                && self.lesson.guide.cards[card].scene.is_none()
+                && self.lesson.card_pages[card].scene.is_none()
                 && let Some(done_at) = self.card_times[card]
                 && done_at > moment
             {

@@ -102,7 +102,7 @@ fn waiting_for_a_timer_is_played_faster_than_the_election() {
 #[test]
 fn further_pages_and_the_answer_do_not_count_as_steps() {
     for mut attempt in attempts() {
-        let (cards, tasks) = (attempt.lesson.cards.len(), attempt.lesson.tasks.len());
+        let (cards, tasks) = (attempt.lesson.card_count(), attempt.lesson.tasks.len());
         let question = attempt.lesson.prediction.before - 1;
         for (step, page) in
             [(question, Page::Question), (cards + 1, Page::Task(0)), (cards + tasks + 1, Page::Idea)]

@@ -16,10 +16,11 @@ use serde::Serialize;
 
 use self::form::{FIELD_LABELS, YES_OR_NO};
 pub use self::form::{LessonForm, Suggestion, Suggestions, label};
+use crate::answer::AnswerPart;
 use crate::attempt::checklist::requirements;
 use crate::decision::Case;
 use crate::decision::situation::Situation;
-use crate::lesson::{Lesson, Mark, Question, RightAnswer, StartingPoint};
+use crate::lesson::{Lesson, Question, StartingPoint};
 use crate::moves::by_hand::fixed_key_moments;
 use crate::sites::{self, Site};
 use crate::typed_logs::TypedNames;
@@ -291,7 +292,7 @@ fn starting_point(original: &Scenario, timeline: &Timeline, steps: Vec<Step>, at
         key_moments: fixed_key_moments(original),
         ..original.clone()
     };
-    StartingPoint { scenario, at }
+    StartingPoint::new(scenario, at)
 }
 
 /// Writes an object with a line for each field. The values are JSON already.
@@ -329,23 +330,26 @@ fn yes_or_no(goal: &str) -> String {
 
 /// Whether the question has a certain answer, and not everything or nothing is right.
 fn is_worth_asking(lesson: &Lesson) -> bool {
-    let nodes = lesson.start.scenario.setup.nodes as usize;
-    match lesson.answer() {
-        None => false,
-        // A lesson may always ask who could win, so that every moment offers a question that gives no solution away.
-        Some(_) if matches!(lesson.prediction.answer, Question::CouldWin(_)) => true,
-        Some(RightAnswer::Nodes(right)) => !right.is_empty() && right.len() < nodes,
-        Some(RightAnswer::Entries(_, entries)) if entries.is_empty() => false,
-        Some(RightAnswer::Entries(_, entries)) => {
+    let Some(right) = lesson.answer() else { return false };
+    let question = &lesson.prediction.answer;
+    let offered = || AnswerPart::marks(question.marks(lesson.when_asked().world()));
+    match question {
+        Question::Nodes(_) => !right.is_empty() && right.len() < lesson.start.scenario.setup.nodes as usize,
+        Question::Removed(_) => {
             // A student can mark only the entries that are there at the beginning.
-            let marks = lesson.prediction.answer.marks(lesson.begin(&mut Vec::new()).present().world());
-            entries.iter().all(|entry| marks.contains(&Mark::Entry(*entry)))
+            let offered = offered();
+            !right.is_empty() && right.iter().all(|entry| offered.contains(entry))
         }
-        Some(RightAnswer::Marks(right)) => {
-            !right.is_empty()
-                && right.len() < lesson.prediction.answer.marks(lesson.when_asked().world()).len()
+        Question::CouldBeLost(_) | Question::Forgotten(_) => {
+            !right.is_empty() && right.len() < offered().len()
         }
-        Some(_) => true,
+        // A lesson may always ask who could win, so that every moment offers a question that gives no solution away.
+        Question::CouldWin { .. } => true,
+        Question::Choices(_)
+        | Question::Several(_)
+        | Question::Number { .. }
+        | Question::Logs(_)
+        | Question::Decides { .. } => true,
     }
 }
 

@@ -4,8 +4,9 @@ use serde_json::Value;
 
 use super::claims::claims;
 use super::{lessons, screen_of};
+use crate::answer::AnswerPart;
 use crate::attempt::{Attempt, Page};
-use crate::lesson::{Lesson, Question, RightAnswer, library, sheets};
+use crate::lesson::{Lesson, Question, library, sheets};
 use crate::progress::LessonProgress;
 
 /// So a page can be reworded, and the same servers stand out.
@@ -91,9 +92,9 @@ fn every_wrong_choice_has_a_reason_of_its_own() {
             continue;
         };
         for (position, choice) in choices.iter().enumerate() {
-            let is_explained = lesson.guide.reasons[position].is_some();
+            let is_explained = choice.why.is_some();
             assert!(
-                is_explained || lesson.answer() == Some(RightAnswer::Choice(position)),
+                is_explained || lesson.answer() == Some(vec![AnswerPart::Choice(position)]),
                 "{}: {}",
                 lesson.title,
                 choice.say

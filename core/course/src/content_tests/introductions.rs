@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use mini_raft_sim::cluster::{Command, Target};
 use mini_raft_sim::judge::Judge;
-use mini_raft_sim::scenario::Step;
-use mini_raft_sim::scenario_reader::Action;
+use mini_raft_sim::scenario::{Action, Step};
 
 use super::{lessons, run_of};
 use crate::attempt::{Page, pages};
@@ -40,19 +39,22 @@ impl Reader {
         for page in pages(lesson) {
             match page {
                 Page::Card(card) => {
-                    let page = &lesson.guide.cards[card];
+                    let page = &lesson.card_pages[card];
                     self.known.extend(page.introduces.terms.iter().copied());
                     [&page.say].into_iter().chain(&page.button).for_each(|text| self.read(text));
                 }
                 Page::Question => self.read_question(lesson),
                 Page::Answer => {
                     self.read(&lesson.prediction.because);
-                    lesson.guide.reasons.iter().flatten().for_each(|reason| self.read(reason));
+                    if let Question::Choices(choices) | Question::Several(choices) = &lesson.prediction.answer
+                    {
+                        choices.iter().flat_map(|choice| &choice.why).for_each(|why| self.read(why));
+                    }
                 }
                 Page::Task(task) => {
-                    self.known.extend(lesson.guide.tasks[task].terms.iter().copied());
-                    lesson.guide.part_names[task].iter().flatten().for_each(|name| self.read(name));
                     let task = &lesson.tasks[task];
+                    self.known.extend(task.introduces.terms.iter().copied());
+                    task.part_names.iter().flatten().for_each(|name| self.read(name));
                     let reasons = task.forbid.iter().map(|forbidden| &forbidden.why);
                     [&task.say]
                         .into_iter()
@@ -88,7 +90,7 @@ fn no_text_uses_a_term_before_its_introduction() {
 #[test]
 fn a_page_that_introduces_a_term_uses_it() {
     for (stem, lesson) in lessons() {
-        for page in &lesson.guide.cards {
+        for page in &lesson.card_pages {
             let used: Vec<_> = mentions(&page.say).iter().map(|it| it.definition.id).collect();
             for id in &page.introduces.terms {
                 assert!(used.contains(id), "{stem}: {id}: {}", page.say);
@@ -111,7 +113,7 @@ fn the_course_names_the_usual_terms_once_each() {
         "RequestVote",
         "AppendEntries",
     ] {
-        let pages = lessons.iter().flat_map(|(_, lesson)| &lesson.guide.cards);
+        let pages = lessons.iter().flat_map(|(_, lesson)| &lesson.card_pages);
         let in_bold = pages.filter(|page| page.say.contains(&format!("**{term}**"))).count();
         assert_eq!(in_bold, 1, "exactly one page must introduce \"{term}\" in bold");
     }
@@ -120,7 +122,7 @@ fn the_course_names_the_usual_terms_once_each() {
 #[test]
 fn the_first_sheet_follows_the_rule_that_it_asks_about() {
     let lessons = lessons();
-    let mut pages = lessons[..=sheets()[0].1.after].iter().flat_map(|(_, lesson)| &lesson.guide.cards);
+    let mut pages = lessons[..=sheets()[0].1.after].iter().flat_map(|(_, lesson)| &lesson.card_pages);
     assert!(pages.any(|page| page.say.contains("**log matching**")));
 }
 
@@ -146,7 +148,7 @@ fn the_list_says_that_the_course_takes_about_an_hour() {
 #[test]
 fn pages_are_short() {
     for (stem, lesson) in lessons() {
-        let cards = lesson.guide.cards.iter().map(|page| &page.say);
+        let cards = lesson.card_pages.iter().map(|page| &page.say);
         let tasks = lesson.tasks.iter().map(|task| &task.say);
         for text in cards.chain(tasks).chain([&lesson.prediction.because, &lesson.idea]) {
             assert!(words::count(text) <= PAGE_WORDS, "{stem}: {text}");
@@ -166,10 +168,10 @@ fn parts_for(command: &Command) -> Vec<Part> {
 
 /// Returns the steps of a page's button: those after the moment of the pages before it, up to its own.
 fn steps_of_button(lesson: &Lesson, card: usize) -> Vec<&Step> {
-    let page = &lesson.guide.cards[card];
+    let page = &lesson.card_pages[card];
     let (start, steps, until) = run_of(lesson, page.scene);
     let moment_after = |pages: usize| {
-        let in_this_run = lesson.guide.cards[..pages].iter().filter(|other| other.scene == page.scene);
+        let in_this_run = lesson.card_pages[..pages].iter().filter(|other| other.scene == page.scene);
         let checks = in_this_run.filter_map(|page| page.when.clone()).collect();
         let run = start.play(steps, checks, until).expect("a short run");
         run.judges().iter().filter_map(Judge::met_at).max().unwrap_or(start.at)
@@ -184,7 +186,7 @@ fn buttons_and_solutions_use_only_actions_that_are_shown() {
     let syllabus = Syllabus::default();
     for (number, (stem, lesson)) in syllabus.lessons().iter().enumerate() {
         let mut shown = syllabus.parts_before(Unit::Lesson(number), lesson);
-        for (card, page) in lesson.guide.cards.iter().enumerate() {
+        for (card, page) in lesson.card_pages.iter().enumerate() {
             shown = shown.union(page.introduces.parts);
             for step in steps_of_button(lesson, card) {
                 let is_request = matches!(step.command, Command::Request { .. });
@@ -193,9 +195,9 @@ fn buttons_and_solutions_use_only_actions_that_are_shown() {
                 }
             }
         }
-        for (task, introduces) in lesson.tasks.iter().zip(&lesson.guide.tasks) {
-            shown = shown.union(introduces.parts);
-            if introduces.parts.has(Part::TimerSettings) {
+        for task in &lesson.tasks {
+            shown = shown.union(task.introduces.parts);
+            if task.introduces.parts.has(Part::TimerSettings) {
                 // No step can set the timers. The page's tests of the settings solve this task as a student does.
                 continue;
             }

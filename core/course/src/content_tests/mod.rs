@@ -34,7 +34,7 @@ fn lesson(number: usize) -> Lesson {
 
 /// Returns the start, the steps and the end of the run of this scene, or else of the lesson.
 fn run_of(lesson: &Lesson, scene: Option<usize>) -> (&StartingPoint, &[Step], Micros) {
-    match scene.map(|scene| &lesson.guide.scenes[scene]) {
+    match scene.map(|scene| &lesson.scenes[scene]) {
         Some(scene) => (&scene.start, &scene.steps, scene.until),
         None => (&lesson.start, &lesson.steps, lesson.until),
     }

@@ -12,8 +12,9 @@ use mini_raft_sim::cluster::{Command, Event, EventKind, Machine};
 use mini_raft_sim::scenario::{Scenario, Step};
 use mini_raft_sim::servers::log_of;
 
+use crate::answer::AnswerPart;
 use crate::decision::{Case, Consequence, Content, Decision, Harm};
-use crate::lesson::{Lesson, RightAnswer, sheets};
+use crate::lesson::{Lesson, sheets};
 use crate::syllabus::{Syllabus, Unit};
 
 static CASES: LazyLock<Vec<(u64, Lesson, Case)>> = LazyLock::new(|| {
@@ -94,7 +95,7 @@ fn by_hand(case: &Case, without: Option<Rule>) -> Decision {
 #[test]
 fn a_case_is_a_moment_of_a_correct_run_and_shows_all_that_its_answer_needs() {
     for (number, lesson, case) in CASES.iter() {
-        assert_eq!(lesson.answer(), Some(RightAnswer::Decision(by_hand(case, None))), "{number}");
+        assert_eq!(lesson.answer(), Some(vec![AnswerPart::Decision(by_hand(case, None))]), "{number}");
         let (mut run, _) = played(&lesson.start.scenario, lesson.start.at);
         let machine = run.world().machine(case.server.id).expect("it exists");
         let node = machine.node().expect("it runs");

@@ -12,14 +12,12 @@ mod tests;
 use std::sync::LazyLock;
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::scenario::{self, KeyMoment, Scenario};
-use mini_raft_sim::scenario_reader;
+use mini_raft_sim::scenario::{self, KeyMoment, Scenario, fields};
 use serde::Deserialize;
 use serde_json::Value;
 
 pub use self::citation::Citation;
 pub use self::column::Column;
-use crate::counterexample::{Aim, stored};
 use crate::lesson;
 use crate::parts::{Part, Parts};
 use crate::reason::Reason;
@@ -83,18 +81,12 @@ pub struct Link {
     pub fragment: String,
 }
 
-/// A run that shows an answer. It comes from one of `scenario`, `break` and `lesson`.
+/// A run that shows an answer. It comes from either `scenario` or `lesson`.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Demonstration {
     /// A scenario, or its name in the library.
     scenario: Option<Value>,
-    /// The rule whose stored counterexample this is.
-    #[serde(rename = "break")]
-    broken: Option<String>,
-    /// Chooses the counterexample with visible damage: state machines differ, or a client gets a false answer.
-    #[serde(default)]
-    harm: bool,
     /// The number of the lesson whose run this is.
     lesson: Option<usize>,
     /// The names of the parts that the answer needs, beyond those of Play.
@@ -235,25 +227,22 @@ impl Demonstration {
         let mut file = match &self.scenario {
             Some(file) if file.is_object() => file.clone(),
             _ => {
-                let source = self.source().ok_or("give a known scenario, rule or lesson")?;
-                scenario_reader::parse(&source.to_json()).map_err(|mistakes| mistakes.to_string())?
+                let source = self.source().ok_or("give a known scenario or lesson")?;
+                fields::parse(&source.to_json()).map_err(|mistakes| mistakes.to_string())?
             }
         };
         file["expect"] = self.expect.clone();
-        let scenario = scenario_reader::of_value(&file).map_err(|mistakes| mistakes.to_string())?;
+        let scenario = scenario::of_value(&file).map_err(|mistakes| mistakes.to_string())?;
         let moment = KeyMoment { at: Micros::from_millis_f64(self.at_ms), title: self.caption.clone() };
         Ok(Scenario { key_moments: vec![moment], ..scenario })
     }
 
-    /// Returns the run of the library, of *Break it* or of a lesson.
+    /// Returns the run of the library or of a lesson.
     fn source(&self) -> Option<Scenario> {
-        match (&self.scenario, &self.broken, self.lesson) {
-            (Some(stem), None, None) => Some(scenario::builtin(stem.as_str()?)?.scenario()),
-            (None, Some(rule), None) => {
-                stored(rule.parse().ok()?, if self.harm { Aim::Harm } else { Aim::Law })
-            }
-            (None, None, Some(number)) => {
-                let lesson = lesson::library().get(number.checked_sub(1)?)?.lesson();
+        match (&self.scenario, self.lesson) {
+            (Some(stem), None) => Some(scenario::builtin(stem.as_str()?)?.scenario()),
+            (None, Some(number)) => {
+                let lesson = lesson::library().get(number)?.lesson();
                 let mut scenario = Scenario { until: lesson.until, ..lesson.start.scenario };
                 scenario.steps.extend(lesson.steps);
                 Some(scenario)

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_sim::scenario_reader::Action;
+use mini_raft_sim::scenario::{self, Action};
 use mini_raft_sim::scenario_runner::play;
 use serde_json::json;
 
@@ -24,7 +24,7 @@ fn false_claims(entry: &Entry, run: &Demonstration, caption: &StoryCaption) -> V
     expected.push(claim);
     let mut file: Value = serde_json::from_str(&entry.scenario().to_json()).expect("it is JSON");
     file["expect"] = json!(expected);
-    match scenario_reader::of_value(&file) {
+    match scenario::of_value(&file) {
         Ok(scenario) => play(&scenario, |_| ()).failures(),
         Err(mistakes) => vec![mistakes.to_string()],
     }
@@ -176,11 +176,11 @@ fn the_runs_with_sites_wait_ten_round_trips_before_an_election() {
 /// The run shows only the trouble. Its answer also names the cure.
 #[test]
 fn with_pre_vote_and_check_quorum_one_cut_link_topples_no_leader() {
-    let entry = entries().find(|entry| entry.id == "one-link").expect("a released id");
+    let entry = entries().find(|entry| entry.id == "one-link").expect("an id never changes");
     let mut file: Value = serde_json::from_str(&entry.scenario().to_json()).expect("it is JSON");
     file["config"] = json!({ "pre_vote": true, "check_quorum": true });
     file["expect"] = json!([{ "leader": "node-1", "term": 1 }]);
-    let scenario = scenario_reader::of_value(&file).expect("a scenario");
+    let scenario = scenario::of_value(&file).expect("a scenario");
     assert!(play(&scenario, |_| ()).failures().is_empty());
 }
 

@@ -2,8 +2,9 @@
 
 use mini_raft_protocol::{Index, NodeId};
 use mini_raft_sim::cluster::{Machine, World};
+use mini_raft_sim::scenario::Bounds;
+use mini_raft_sim::scenario::fields::Field;
 use mini_raft_sim::scenario::limits::LABEL_CHARS;
-use mini_raft_sim::scenario_reader::{Bounds, Field};
 use mini_raft_sim::servers::log_of;
 
 use super::read::node;

@@ -8,7 +8,6 @@ use crate::decision::{Case, Consequence, Decision, INDEX_MAX};
 
 impl Lesson {
     /// The case that the prediction asks about. `None` for another kind of question, and if the run has none.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn case(&self) -> Option<Case> {
         let Question::Decides { node, from } = self.prediction.answer else { return None };
         // A node that lacks a rule cannot judge.
@@ -43,7 +42,6 @@ impl Lesson {
     }
 
     /// What follows if all servers decide as the student did. `None` if leaving out a rule does not lead to that answer.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn consequence(&self, case: &Case, is_answer: &dyn Fn(&Decision) -> bool) -> Option<Consequence> {
         let mut scenario = self.start.scenario.clone();
         scenario.steps.extend(self.steps.iter().cloned());

@@ -30,14 +30,9 @@ pub fn sheets() -> Vec<(&'static str, Sheet)> {
     SHEETS.iter().map(|builtin| (builtin.stem, builtin.sheet())).collect()
 }
 
-/// The lessons from number 1 on, in the order of the course.
+/// The lessons of the course. The position of a lesson is its number.
 pub fn library() -> &'static [BuiltinLesson] {
     LIBRARY
-}
-
-/// The lesson of this name, if there is one.
-pub fn builtin(stem: &str) -> Option<&'static BuiltinLesson> {
-    LIBRARY.iter().find(|builtin| builtin.stem == stem)
 }
 
 macro_rules! library {
@@ -46,10 +41,8 @@ macro_rules! library {
     };
 }
 
-/// Lesson 0. It is not in [`library`], whose positions are released.
-pub(crate) const INTRODUCTION: &[BuiltinLesson] = library!["00_why",];
-
 const LIBRARY: &[BuiltinLesson] = library![
+    "00_why",
     "01_first_leader",
     "02_committed",
     "03_two_leaders",

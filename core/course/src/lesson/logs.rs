@@ -20,7 +20,6 @@ impl Logs {
 
     /// A term before which this log and the one beside it differ. There must be none, because all entries of a term
     /// come from one leader. Log Matching (§5.3) follows from that.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn term_with_two_pasts(&self, position: usize) -> Option<u64> {
         let log = &self.logs[position];
         let beside = self.beside.as_ref()?;

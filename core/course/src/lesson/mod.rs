@@ -7,35 +7,36 @@
 //! A [`Sheet`] has questions between two lessons. Each is a lesson that consists of nothing but its question.
 
 mod about;
+mod card;
 mod decides;
-#[doc(hidden)] // For the page only; not promised.
-pub mod guide;
 mod library;
 mod logs;
 mod read;
-mod read_guide;
+mod read_cards;
 mod right_answer;
 mod simulate_answer;
 #[cfg(test)]
 mod tests;
 mod verify;
 
-pub use library::{BuiltinLesson, builtin, library, sheets};
-pub(crate) use library::{INTRODUCTION, SUBJECTS};
+pub use about::{About, NamedEntries};
+pub use card::{CardPage, Introduced, Scene, Select};
+pub(crate) use library::SUBJECTS;
+pub use library::{BuiltinLesson, library, sheets};
 pub use logs::Logs;
-pub use right_answer::RightAnswer;
 pub use simulate_answer::Mark;
 
 pub use crate::decision::Decision;
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Command, Event};
-use mini_raft_sim::judge::Standing;
-use mini_raft_sim::scenario::{Check, EventLike, Mistakes, Scenario, Step};
-use mini_raft_sim::scenario_reader::Action;
+use mini_raft_sim::scenario::{Action, Check, EventLike, Mistakes, Scenario, Step};
 use mini_raft_sim::timeline::Timeline;
+
+use crate::parts::Parts;
+use crate::reason::Reason;
+use crate::sites::Site;
 
 /// A run with cards that guide the student, a question about it, and tasks to solve alone.
 #[derive(Clone, Debug, PartialEq)]
@@ -44,10 +45,14 @@ pub struct Lesson {
     pub title: String,
     /// What the student knows afterwards, in one sentence. It is shown at the end.
     pub idea: String,
+    /// What that sentence is about.
+    pub idea_about: About,
     /// The run in which it begins.
     pub start: StartingPoint,
-    /// What to do and to look at, in this order. A lesson that only asks a question has none.
-    pub cards: Vec<Card>,
+    /// The pages of all cards, in their order. A lesson that only asks a question has none.
+    pub card_pages: Vec<CardPage>,
+    /// The runs of the pages that have one of their own.
+    pub scenes: Vec<Scene>,
     /// What is asked on the way.
     pub prediction: Prediction,
     /// What to do without guidance; at least one, unless the lesson only asks a question.
@@ -56,9 +61,8 @@ pub struct Lesson {
     pub steps: Vec<Step>,
     /// The end of that run.
     pub until: Micros,
-    /// How the page presents the cards.
-    #[doc(hidden)] // For the page only; not promised.
-    pub guide: guide::Guide,
+    /// The parts of earlier lessons that this one does not need.
+    pub hides: Parts,
 }
 
 /// A run, and the moment at which it is handed to the student.
@@ -68,15 +72,8 @@ pub struct StartingPoint {
     pub scenario: Scenario,
     /// The simulated time up to which the scenario is played before the student takes over.
     pub at: Micros,
-}
-
-/// One thing to do or to look at.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Card {
-    /// What to do or to look at, in one sentence.
-    pub say: String,
-    /// The condition that is true once the student has done it or can see it; `None` if only the student can tell.
-    pub when: Option<Check>,
+    /// Where its servers stand. Most runs have no sites.
+    pub sites: Vec<Site>,
 }
 
 /// A question that the student answers before the run does.
@@ -87,10 +84,18 @@ pub struct Prediction {
     pub before: usize,
     /// The question in the words that the student reads.
     pub ask: String,
+    /// If the question is not in a file: its words with `{node}` in place of a server, and that server.
+    pub ask_template: Option<(&'static str, NodeId)>,
+    /// What the page of the question is about.
+    pub ask_about: About,
     /// What kind of answer it has.
     pub answer: Question,
     /// Why the answer is right, in one or two sentences. It is shown after the student has answered, and may be empty.
     pub because: String,
+    /// What the page of the answer is about.
+    pub answer_about: About,
+    /// The picture on the page of the answer.
+    pub shows: Option<Reason>,
 }
 
 /// How a question is answered, and how the right answer is found in a run.
@@ -111,8 +116,13 @@ pub enum Question {
     Nodes(EventLike),
     /// The student marks entries: those that this node removes from its log.
     Removed(NodeId),
-    /// The student marks nodes: those that could win an election with the logs and links of this moment.
-    CouldWin(Micros),
+    /// The student marks nodes: those that could win an election with the logs and links of one moment.
+    CouldWin {
+        /// That moment.
+        at: Micros,
+        /// Whether the question supposes that all servers run and all links work.
+        all_back: bool,
+    },
     /// The student marks all choices that are right.
     Several(Vec<Choice>),
     /// The student marks entries of this node: those that another leader can still remove, when the lesson begins.
@@ -137,6 +147,8 @@ pub struct Choice {
     pub say: String,
     /// It is right if this is true at the end of the lesson's run.
     pub when: Check,
+    /// The author's reason why it is right or wrong.
+    pub why: Option<String>,
 }
 
 /// Questions between two lessons, each about a run of its own.
@@ -155,12 +167,22 @@ pub struct Sheet {
 pub struct Task {
     /// What to achieve.
     pub say: String,
+    /// What it is about. The names are never unknown: what happened just before a task began is not its subject.
+    pub about: About,
+    /// The picture that shows why something happens in it.
+    pub shows: Option<Reason>,
+    /// What appears with this task.
+    pub introduces: Introduced,
     /// It is achieved when this is true for the first time.
     pub when: Check,
+    /// The author's names for the parts of that condition, if any. A part without a name belongs to the one before it.
+    pub part_names: Vec<Option<String>>,
     /// The run in which it begins, if that is not the lesson's run.
     pub start: Option<StartingPoint>,
     /// Acts that are not allowed, because they would miss the point.
     pub forbid: Vec<Forbidden>,
+    /// Whether it forbids the big moves of a run by hand.
+    pub only_small_moves: bool,
     /// Up to three hints, each of which says more than the one before.
     pub hints: Vec<String>,
     /// Steps that achieve it.
@@ -210,50 +232,59 @@ impl Lesson {
         read::lesson(text)
     }
 
-    /// Returns the run at the moment at which the lesson begins. From that moment on judges watch it, now, after every
-    /// move in time and in every branch: see [`Lesson::card`] and [`Lesson::task`].
-    pub fn begin(&self, events: &mut Vec<Event>) -> Timeline {
-        self.start.begin(self.checks(), events)
+    /// Returns a lesson that consists of nothing but this question, and has no steps.
+    pub(crate) fn of_question(
+        title: String,
+        start: StartingPoint,
+        prediction: Prediction,
+        until: Micros,
+    ) -> Lesson {
+        Lesson {
+            title,
+            idea: prediction.because.clone(),
+            idea_about: About::default(),
+            start,
+            card_pages: Vec::new(),
+            scenes: Vec::new(),
+            prediction,
+            tasks: Vec::new(),
+            steps: Vec::new(),
+            until,
+            hides: Parts::default(),
+        }
     }
 
-    /// How a card stands, in a run that [`Lesson::begin`] began; `None` if only the student knows.
-    pub fn card(&self, position: usize, run: &Run) -> Option<Standing> {
-        run.standing(self.judge_of_card(position)?)
+    /// Whether it consists of nothing but its question.
+    pub fn is_only_question(&self) -> bool {
+        self.card_pages.is_empty()
     }
 
-    /// The position of a card's judge in such a run.
-    pub fn judge_of_card(&self, position: usize) -> Option<usize> {
-        self.cards.get(position)?.when.as_ref()?;
-        Some(self.cards[..position].iter().filter(|card| card.when.is_some()).count())
+    /// The number of its cards, however many pages each has.
+    pub fn card_count(&self) -> usize {
+        card::count(&self.card_pages)
     }
 
-    /// How a task stands, in a run that [`Lesson::begin`] began, or [`Lesson::begin_task`] if the task has a start of its
-    /// own.
-    pub fn task(&self, position: usize, run: &Run) -> Option<Standing> {
-        run.standing(self.judge_of_task(position)?)
+    /// Returns the parts that the cards and the tasks introduce.
+    pub fn introduced(&self) -> Parts {
+        let of_cards = self.card_pages.iter().map(|page| page.introduces.parts);
+        let of_tasks = self.tasks.iter().map(|task| task.introduces.parts);
+        of_cards.chain(of_tasks).fold(Parts::default(), Parts::union)
     }
+}
 
-    /// The position of a task's judge in such a run.
-    pub fn judge_of_task(&self, position: usize) -> Option<usize> {
-        Some(match self.tasks.get(position)?.start {
-            Some(_) => 0,
-            None => self.cards.iter().filter(|card| card.when.is_some()).count() + position,
-        })
-    }
-
-    /// The run at the moment at which a task begins; see [`Lesson::task`].
-    pub fn begin_task(&self, position: usize, events: &mut Vec<Event>) -> Option<Timeline> {
-        let task = self.tasks.get(position)?;
-        Some(match &task.start {
-            Some(start) => start.begin(vec![task.when.clone()], events),
-            None => self.begin(events),
-        })
-    }
-
-    /// The checks of the cards that have one, then the checks of all tasks.
-    fn checks(&self) -> Vec<Check> {
-        let cards = self.cards.iter().filter_map(|card| card.when.clone());
-        cards.chain(self.tasks.iter().map(|task| task.when.clone())).collect()
+impl Prediction {
+    /// Returns a question that comes before the first card, and points at nothing.
+    pub(crate) fn new(ask: String, answer: Question, because: String) -> Prediction {
+        Prediction {
+            before: 1,
+            ask,
+            ask_template: None,
+            ask_about: About::default(),
+            answer,
+            because,
+            answer_about: About::default(),
+            shows: None,
+        }
     }
 }
 
@@ -268,11 +299,17 @@ impl Sheet {
 }
 
 impl StartingPoint {
+    /// Returns the start of a run without sites.
+    pub(crate) fn new(scenario: Scenario, at: Micros) -> StartingPoint {
+        StartingPoint { scenario, at, sites: Vec::new() }
+    }
+
     /// The steps of the scenario, and then these.
     pub(crate) fn moments(&self, steps: &[Step]) -> Vec<(Micros, Command)> {
         self.scenario.steps.iter().chain(steps).map(|step| (step.at, step.command.clone())).collect()
     }
 
+    /// Returns the run at its starting moment. From there on, a judge watches each of these checks.
     pub(crate) fn begin(&self, checks: Vec<Check>, events: &mut Vec<Event>) -> Timeline {
         let mut timeline = Timeline::new(self.scenario.setup.clone(), self.scenario.moments(), events);
         timeline.watch_from(self.at, checks);

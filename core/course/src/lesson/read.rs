@@ -10,21 +10,22 @@
 
 use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::scenario::{self, Check, EventLike, Mistakes, Step, limits};
-use mini_raft_sim::scenario_reader::{self, Action, Bounds, Field, Object, condition, steps};
+use mini_raft_sim::scenario::fields::{self, Field, Object};
+use mini_raft_sim::scenario::{
+    self, Action, Bounds, Check, EventLike, Mistakes, Step, condition, limits, steps,
+};
 
-use super::guide::{About, CardPage, Guide, Introduced};
-use super::read_guide::{flag, guide, hidden, introduced};
+use super::read_cards::{cards, flag, hidden, introduced};
 use super::{
-    Card, Choice, Forbidden, Lesson, Logs, Prediction, Question, Remark, Sheet, StartingPoint, Task,
-    WrongAttempt,
+    About, Choice, Forbidden, Lesson, Logs, Prediction, Question, Remark, Sheet, StartingPoint, Task,
+    WrongAttempt, card,
 };
 use crate::attempt::checklist::requirements;
 use crate::moves::by_hand;
 use crate::moves::made::Made;
 use crate::parts::Parts;
 use crate::reason::Reason;
-use crate::sites::{self, Site};
+use crate::sites;
 
 /// A sentence or two, in characters.
 const SENTENCE: usize = 400;
@@ -47,28 +48,14 @@ const TERM_MAX: u64 = 99;
 /// The highest number of a lesson that a sheet can follow.
 const LESSON_NUMBER_MAX: u64 = 99;
 
-/// An optional text for each part of a task.
-type Texts = Vec<Option<String>>;
-
-/// A task, and what the [`Guide`] has about it.
-struct GuidedTask {
-    task: Task,
-    introduced: Introduced,
-    part_names: Texts,
-    about: About,
-    shows: Option<Reason>,
-    only_small_moves: bool,
-    sites: Option<Vec<Site>>,
-}
-
 /// See [`Lesson::from_json`].
 pub(super) fn lesson(text: &str) -> Result<Lesson, Mistakes> {
-    scenario_reader::file(&scenario_reader::parse(text)?, Lesson::VERSION, read_lesson)
+    fields::file(&fields::parse(text)?, Lesson::VERSION, read_lesson)
 }
 
 /// See [`Sheet::from_json`].
 pub(super) fn sheet(text: &str) -> Result<Sheet, Mistakes> {
-    scenario_reader::file(&scenario_reader::parse(text)?, Lesson::VERSION, read_sheet)
+    fields::file(&fields::parse(text)?, Lesson::VERSION, read_sheet)
 }
 
 fn read_sheet(object: &Object<'_>) -> Option<Sheet> {
@@ -84,85 +71,56 @@ fn read_sheet(object: &Object<'_>) -> Option<Sheet> {
 fn sheet_question(field: &Field<'_>, hides: Parts) -> Option<(String, Lesson)> {
     let object = field.object()?;
     let name = label(&object, "name");
-    let mut lesson = lone_question(&object, |bounds, guide| asked(&object, 1, bounds, guide))?;
-    lesson.guide.hides = lesson.guide.hides.union(hides);
+    let mut lesson = lone_question(&object, |bounds| asked(&object, 1, bounds))?;
+    lesson.hides = lesson.hides.union(hides);
     Some((name?, lesson))
 }
 
 /// A lesson that consists of nothing but the question that `read` reads.
-fn lone_question(
-    object: &Object<'_>,
-    read: impl FnOnce(&Bounds, &mut Guide) -> Option<Prediction>,
-) -> Option<Lesson> {
+fn lone_question(object: &Object<'_>, read: impl FnOnce(&Bounds) -> Option<Prediction>) -> Option<Lesson> {
     let title = label(object, "title");
     let start = start(object)?;
     let bounds = bounds(&start, object);
     let steps = steps(&object.optional("steps"), &bounds);
-    let mut guide =
-        Guide { hides: hidden(object), sites: sites::read(object, bounds.nodes), ..Guide::default() };
-    let prediction = read(&bounds, &mut guide);
+    let hides = hidden(object);
+    let prediction = read(&bounds);
     object.refuse_others();
-    let prediction = prediction?;
-    let idea = prediction.because.clone();
-    Some(Lesson {
-        title: title?,
-        idea,
-        start,
-        cards: Vec::new(),
-        prediction,
-        tasks: Vec::new(),
-        steps,
-        until: bounds.until,
-        guide,
-    })
+    Some(Lesson { steps, hides, ..Lesson::of_question(title?, start, prediction?, bounds.until) })
 }
 
 /// Reads a whole lesson. A file without `idea`, `cards` and `tasks` is a lone question.
 fn read_lesson(object: &Object<'_>) -> Option<Lesson> {
     if ["idea", "cards", "tasks"].into_iter().all(|name| object.given(name).is_none()) {
-        return lone_question(object, |bounds, guide| {
-            prediction(&object.required("prediction"), 0, bounds, guide)
-        });
+        return lone_question(object, |bounds| prediction(&object.required("prediction"), 0, bounds));
     }
     let title = label(object, "title");
     let idea = sentence(&object.required("idea"));
     // Without its scenario, nothing else in the lesson can be judged.
     let start = start(object)?;
     let bounds = bounds(&start, object);
-    let mut guide = guide(object, &bounds);
-    let cards: Vec<Card> =
-        guide.cards.chunk_by(|a, b| a.card == b.card).map(|pages| card(&pages[0])).collect();
+    let (card_pages, scenes) = cards(object, &bounds);
+    let hides = hidden(object);
     let steps = steps(&object.required("steps"), &bounds);
-    let prediction = prediction(&object.required("prediction"), cards.len(), &bounds, &mut guide);
-    let guided_tasks = object.required("tasks").one_or_more(TASKS, |field| task(field, &start));
+    let prediction = prediction(&object.required("prediction"), card::count(&card_pages), &bounds);
+    let tasks = object.required("tasks").one_or_more(TASKS, |field| task(field, &start));
     object.refuse_others();
-
-    let mut tasks = Vec::new();
-    for guided in guided_tasks? {
-        tasks.push(guided.task);
-        guide.tasks.push(guided.introduced);
-        guide.part_names.push(guided.part_names);
-        guide.tasks_about.push(guided.about);
-        guide.tasks_show.push(guided.shows);
-        guide.only_small_moves.push(guided.only_small_moves);
-        guide.tasks_sites.push(guided.sites);
-    }
     let idea = idea?;
-    guide.idea_about = About::first_server_in(&idea);
     Some(Lesson {
         title: title?,
+        idea_about: About::first_server_in(&idea),
         idea,
         start,
-        cards,
+        card_pages,
+        scenes,
         prediction: prediction?,
-        tasks,
+        tasks: tasks?,
         steps,
         until: bounds.until,
-        guide,
+        hides,
     })
 }
 
-/// The run that `scenario` names or contains, up to `at_ms`.
+/// The run that `scenario` names or contains, up to `at_ms`, with its `sites`.
 pub(super) fn start(object: &Object<'_>) -> Option<StartingPoint> {
     let at = object.required("at_ms").millis((Micros::ZERO, limits::SPAN));
     let field = object.required("scenario");
@@ -170,7 +128,7 @@ pub(super) fn start(object: &Object<'_>) -> Option<StartingPoint> {
         let names = scenario::library().iter().map(|builtin| (builtin.stem, builtin));
         field.choice("scenario", names)?.scenario()
     } else {
-        match scenario_reader::of_value(field.value) {
+        match scenario::of_value(field.value) {
             Ok(scenario) => scenario,
             Err(inner) => {
                 for mistake in inner.0 {
@@ -185,7 +143,8 @@ pub(super) fn start(object: &Object<'_>) -> Option<StartingPoint> {
     scenario.steps.retain(|step| step.at <= at);
     scenario.key_moments = by_hand::fixed_key_moments(&scenario);
     scenario.expect = Vec::new();
-    Some(StartingPoint { scenario, at })
+    let sites = sites::read(object, scenario.setup.nodes);
+    Some(StartingPoint { scenario, at, sites })
 }
 
 /// What steps and conditions must fit: the nodes of the scenario, and `until_ms` of this object.
@@ -194,45 +153,48 @@ pub(super) fn bounds(start: &StartingPoint, object: &Object<'_>) -> Bounds {
     Bounds { nodes: start.scenario.setup.nodes, until: until.unwrap_or(limits::SPAN) }
 }
 
-/// The card that begins with this page. The condition of a card with a run of its own says nothing about the lesson's run.
-fn card(first: &CardPage) -> Card {
-    let when = if first.scene.is_none() { first.when.clone() } else { None };
-    Card { say: first.say.clone(), when }
-}
-
 pub(super) fn node(field: &Field<'_>, bounds: &Bounds) -> Option<NodeId> {
     let id = field.value.as_str().and_then(|name| name.parse::<NodeId>().ok());
     id.filter(|id| id.0 < bounds.nodes).or_else(|| field.wrong_type("a node by its id"))
 }
 
-fn prediction(field: &Field<'_>, cards: usize, bounds: &Bounds, guide: &mut Guide) -> Option<Prediction> {
+fn prediction(field: &Field<'_>, cards: usize, bounds: &Bounds) -> Option<Prediction> {
     let object = field.object()?;
     let before = if cards == 0 { object.optional("before") } else { object.required("before") };
     let before = before.whole(1..=cards as u64 + 1).unwrap_or(1);
-    let prediction = asked(&object, before as usize, bounds, guide);
+    let prediction = asked(&object, before as usize, bounds);
     object.refuse_others();
     prediction
 }
 
-/// The question in this object, with its answer and the reason. What only the page needs goes into the guide.
-fn asked(object: &Object<'_>, before: usize, bounds: &Bounds, guide: &mut Guide) -> Option<Prediction> {
+/// The question in this object, with its answer and the reason.
+fn asked(object: &Object<'_>, before: usize, bounds: &Bounds) -> Option<Prediction> {
     let ask = sentence(&object.required("ask"));
-    let answer = question(&object.required("answer"), bounds, guide);
+    let answer = question(&object.required("answer"), bounds);
     let because = sentence(&object.optional("because")).unwrap_or_default();
-    guide.question_about = About::read(object.given("ask_about"), ask.as_deref().unwrap_or_default(), bounds);
+    let ask_about = About::read(object.given("ask_about"), ask.as_deref().unwrap_or_default(), bounds);
     // Servers that are the answer stand out rather than one that the reason mentions.
-    let asks_for_servers = matches!(answer, Some(Question::Nodes(_) | Question::CouldWin(_)));
+    let asks_for_servers = matches!(answer, Some(Question::Nodes(_) | Question::CouldWin { .. }));
     let reason = if asks_for_servers { "" } else { because.as_str() };
-    guide.answer_about = About::read(object.given("about"), reason, bounds);
-    guide.answer_shows = Reason::read(object);
-    Some(Prediction { before, ask: ask?, answer: answer?, because })
+    let answer_about = About::read(object.given("about"), reason, bounds);
+    let shows = Reason::read(object);
+    Some(Prediction {
+        before,
+        ask: ask?,
+        ask_template: None,
+        ask_about,
+        answer: answer?,
+        because,
+        answer_about,
+        shows,
+    })
 }
 
 /// Reads the `answer` of a prediction. The first known field that it has decides the kind of question.
-fn question(field: &Field<'_>, bounds: &Bounds, guide: &mut Guide) -> Option<Question> {
+fn question(field: &Field<'_>, bounds: &Bounds) -> Option<Question> {
     let object = field.object()?;
     let question = if let Some(field) = object.given("choices") {
-        choices(&field, bounds, guide).map(Question::Choices)
+        field.one_or_more(CHOICES, |field| choice(field, bounds)).map(Question::Choices)
     } else if let Some(field) = object.given("count") {
         let before = EventLike::read(&object.optional("before"), bounds);
         EventLike::read(&field, bounds).map(|count| Question::Number { count, before })
@@ -241,10 +203,10 @@ fn question(field: &Field<'_>, bounds: &Bounds, guide: &mut Guide) -> Option<Que
     } else if let Some(field) = object.given("removed") {
         node(&field, bounds).map(Question::Removed)
     } else if let Some(field) = object.given("could_win_at_ms") {
-        guide.all_back = flag(&object.optional("all_back"));
-        field.millis((Micros::ZERO, bounds.until)).map(Question::CouldWin)
+        let all_back = flag(&object.optional("all_back"));
+        field.millis((Micros::ZERO, bounds.until)).map(|at| Question::CouldWin { at, all_back })
     } else if let Some(field) = object.given("several") {
-        choices(&field, bounds, guide).map(Question::Several)
+        field.one_or_more(CHOICES, |field| choice(field, bounds)).map(Question::Several)
     } else if let Some(field) = object.given("could_be_lost") {
         node(&field, bounds).map(Question::CouldBeLost)
     } else if let Some(field) = object.given("forgotten") {
@@ -269,24 +231,17 @@ fn terms(field: &Field<'_>) -> Option<Vec<u64>> {
     field.list(LOG)?.iter().map(|term| term.whole(0..=TERM_MAX)).collect()
 }
 
-/// Reads the choices of a question. The reason for each goes into the guide.
-fn choices(field: &Field<'_>, bounds: &Bounds, guide: &mut Guide) -> Option<Vec<Choice>> {
-    let (choices, reasons) = field.one_or_more(CHOICES, |field| choice(field, bounds))?.into_iter().unzip();
-    guide.reasons = reasons;
-    Some(choices)
-}
-
-fn choice(field: &Field<'_>, bounds: &Bounds) -> Option<(Choice, Option<String>)> {
+fn choice(field: &Field<'_>, bounds: &Bounds) -> Option<Choice> {
     let object = field.object()?;
     let say = sentence(&object.required("say"));
     let when = condition(&object.required("when"), bounds);
     let why = sentence(&object.optional("why"));
     object.refuse_others();
-    Some((Choice { say: say?, when: when? }, why))
+    Some(Choice { say: say?, when: when?, why })
 }
 
 /// Reads a task. It begins where the lesson does, unless it has a `scenario` of its own.
-fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<GuidedTask> {
+fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<Task> {
     let object = field.object()?;
     let own_start = if object.given("scenario").is_some() { Some(start(&object)?) } else { None };
     let bounds = bounds(own_start.as_ref().unwrap_or(lesson), &object);
@@ -301,32 +256,27 @@ fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<GuidedTask> {
         &solution,
     );
     let wrong = object.required("wrong").one_or_more(WRONG_ATTEMPTS, |field| wrong_attempt(field, &bounds));
-    let introduced = introduced(&object);
-    let sites = if own_start.is_some() { Some(sites::read(&object, bounds.nodes)) } else { None };
+    let introduces = introduced(&object);
     let mut about = About::read(object.given("about"), say.as_deref().unwrap_or_default(), &bounds);
     about.names.get_or_insert_default();
     let shows = Reason::read(&object);
     let part_names =
         object.given("parts").and_then(|field| part_names(&field, when.as_ref()?)).unwrap_or_default();
     object.refuse_others();
-    let task = Task {
+    Some(Task {
         say: say?,
+        about,
+        shows,
+        introduces,
         when: when?,
+        part_names,
         start: own_start,
         forbid,
+        only_small_moves: only_small_moves?,
         hints: hints?,
         solution,
         wrong: wrong?,
         until: bounds.until,
-    };
-    Some(GuidedTask {
-        task,
-        introduced,
-        part_names,
-        about,
-        shows,
-        only_small_moves: only_small_moves?,
-        sites,
     })
 }
 
@@ -358,7 +308,7 @@ fn only_small_moves(field: &Field<'_>, start: &StartingPoint, solution: &[Step])
     Some(true)
 }
 
-fn part_names(field: &Field<'_>, when: &Check) -> Option<Texts> {
+fn part_names(field: &Field<'_>, when: &Check) -> Option<Vec<Option<String>>> {
     let names = field.list(limits::EXPECTATIONS)?;
     let count = requirements(when).len();
     if names.len() != count {

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use mini_raft_protocol::NodeId;
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{EntryId, NodeId};
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::{Event, EventKind, Machine};
 use mini_raft_sim::judge::is_like;
 use mini_raft_sim::scenario::Step;
 
-use super::{Choice, Decision, Lesson, Mark, Question};
+use super::{Choice, Lesson, Mark, Question};
+use crate::answer::AnswerPart;
 use crate::trial::Trial;
 use crate::what_if::ballot::ballot;
 use crate::what_if::repair::repair_all;
@@ -17,42 +18,23 @@ use crate::what_if::risk::{Risk, risk};
 use crate::what_if::safety::is_durability_guaranteed;
 use crate::what_if::witness::lose;
 
-/// The answer to a [`Question`].
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum RightAnswer {
-    /// The position of the right choice.
-    Choice(usize),
-    /// How many events matched the question's pattern.
-    Number(u64),
-    /// The nodes to mark, by id.
-    Nodes(Vec<NodeId>),
-    /// The entries to mark, all in the log of one node.
-    Entries(NodeId, Vec<EntryId>),
-    /// The positions of all right choices.
-    Choices(Vec<usize>),
-    /// Everything that the student must mark.
-    Marks(Vec<Mark>),
-    /// What the node does with the message.
-    Decision(Decision),
-}
-
 impl Lesson {
     /// The right answer of the prediction; `None` if the run of the lesson does not decide it.
     ///
     /// This plays the run, which takes some milliseconds.
-    pub fn answer(&self) -> Option<RightAnswer> {
-        match &self.prediction.answer {
+    pub fn answer(&self) -> Option<Vec<AnswerPart>> {
+        Some(match &self.prediction.answer {
             Question::Choices(choices) => match self.true_choices(choices)[..] {
-                [right] => Some(RightAnswer::Choice(right)),
-                _ => None,
+                [right] => vec![AnswerPart::Choice(right)],
+                _ => return None,
             },
-            Question::Several(choices) => Some(RightAnswer::Choices(self.true_choices(choices))),
-            Question::Logs(logs) => Some(RightAnswer::Choices(
+            Question::Several(choices) => AnswerPart::choices(self.true_choices(choices)),
+            Question::Logs(logs) => AnswerPart::choices(
                 (0..logs.logs.len()).filter(|position| logs.can_exist(*position)).collect(),
-            )),
-            Question::CouldBeLost(node) => self.at_risk(*node).ok().map(RightAnswer::Marks),
-            question @ Question::Forgotten(node) => Some(RightAnswer::Marks(self.forgotten(question, *node))),
-            Question::Decides { .. } => self.case().map(|case| RightAnswer::Decision(case.decision)),
+            ),
+            Question::CouldBeLost(node) => AnswerPart::marks(self.at_risk(*node).ok()?),
+            question @ Question::Forgotten(node) => AnswerPart::marks(self.forgotten(question, *node)),
+            Question::Decides { .. } => vec![AnswerPart::Decision(self.case()?.decision)],
             Question::Number { count, before } => {
                 let mut events = self.events();
                 if let Some(before) = before
@@ -60,21 +42,21 @@ impl Lesson {
                 {
                     events.truncate(end);
                 }
-                Some(RightAnswer::Number(events.iter().filter(|event| is_like(count, event)).count() as u64))
+                vec![AnswerPart::Number(events.iter().filter(|event| is_like(count, event)).count() as u64)]
             }
             Question::Nodes(wanted) => {
                 let events = self.events().into_iter().filter(|event| is_like(wanted, event));
                 let nodes: BTreeSet<NodeId> = events.filter_map(|event| event.node).collect();
-                Some(RightAnswer::Nodes(nodes.into_iter().collect()))
+                AnswerPart::nodes(nodes.into_iter().collect())
             }
-            Question::Removed(node) => Some(RightAnswer::Entries(*node, self.removed(*node))),
-            Question::CouldWin(_) => {
+            Question::Removed(node) => AnswerPart::marks(self.removed(*node)),
+            Question::CouldWin { .. } => {
                 let run = self.when_asked();
                 let winners =
                     run.world().machines().iter().filter(|machine| ballot(run.world(), machine).could_win);
-                Some(RightAnswer::Nodes(winners.map(Machine::id).collect()))
+                AnswerPart::nodes(winners.map(Machine::id).collect())
             }
-        }
+        })
     }
 
     /// The run in which everything is done that the cards ask for, at its start.
@@ -83,9 +65,8 @@ impl Lesson {
     }
 
     /// The run at the moment that the question is about, without any later steps.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn when_asked(&self) -> Run {
-        let Question::CouldWin(at) = self.prediction.answer else { return self.at_start() };
+        let Question::CouldWin { at, .. } = self.prediction.answer else { return self.at_start() };
         // The student has seen a step of that very moment only if a card before the question waits for it.
         let mut run = self.run_with_steps_before(at, at);
         let is_card_waiting = run.judges().iter().any(|judge| judge.met_at().is_none());
@@ -101,7 +82,7 @@ impl Lesson {
         let own: Vec<Step> = self.steps.iter().filter(|step| step.at < steps_end).cloned().collect();
         let mut steps = self.start.moments(&own);
         steps.retain(|(due, _)| *due <= until);
-        let earlier_pages = self.guide.cards.iter().filter(|page| page.card + 1 < self.prediction.before);
+        let earlier_pages = self.card_pages.iter().filter(|page| page.card + 1 < self.prediction.before);
         let conditions =
             earlier_pages.filter(|page| page.scene.is_none()).filter_map(|page| page.when.clone());
 
@@ -114,7 +95,7 @@ impl Lesson {
     /// Begins a trial in which all servers are back, if the question supposes that.
     pub(super) fn trial_as_supposed(&self, run: Run) -> Trial {
         let mut trial = Trial::new(run);
-        if self.guide.all_back {
+        if let Question::CouldWin { all_back: true, .. } = self.prediction.answer {
             for command in repair_all(trial.run.world()) {
                 trial.try_command(command);
             }
@@ -159,8 +140,8 @@ impl Lesson {
         events
     }
 
-    /// The entries that a node removes from its log during the lesson.
-    fn removed(&self, node: NodeId) -> Vec<EntryId> {
+    /// The marks of the entries that a node removes from its log during the lesson.
+    fn removed(&self, node: NodeId) -> Vec<Mark> {
         let mut run = self.run();
         let mut events = Vec::new();
         let mut removed = Vec::new();
@@ -172,7 +153,7 @@ impl Lesson {
                 if let EventKind::Truncate { from } = event.kind
                     && let Some(log) = &log_before
                 {
-                    removed.extend(log.iter_from(from).map(|entry| entry.id()));
+                    removed.extend(log.iter_from(from).map(|entry| Mark::Entry(entry.id())));
                 }
             }
         }

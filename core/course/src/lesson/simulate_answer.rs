@@ -40,7 +40,7 @@ impl Question {
     /// Everything that a student can mark in this world; nothing if the question has another kind of answer.
     pub fn marks(&self, world: &World) -> Vec<Mark> {
         match self {
-            Question::Nodes(_) | Question::CouldWin(_) => {
+            Question::Nodes(_) | Question::CouldWin { .. } => {
                 world.machines().iter().map(|machine| Mark::Node(machine.id())).collect()
             }
             Question::Removed(node) => last_entries(world, *node, u64::MAX),
@@ -86,18 +86,12 @@ fn last_entries(world: &World, node: NodeId, count: u64) -> Vec<Mark> {
 }
 
 impl Lesson {
-    /// Returns the steps from the beginning of the lesson that show whether this mark is right. Empty if there are
-    /// none.
-    pub fn trial(&self, mark: Mark) -> Vec<Step> {
-        self.demonstration(mark).0
-    }
-
-    /// Returns the steps of [`Lesson::trial`], and the moment at which their result is there.
-    #[doc(hidden)] // For the page only; not promised.
+    /// Returns the steps from the beginning of the lesson that show whether this mark is right, and the moment at
+    /// which their result is there. There may be no such steps.
     pub fn demonstration(&self, mark: Mark) -> (Vec<Step>, Micros) {
         let mut trial = self.trial_as_supposed(self.at_start());
         match (&self.prediction.answer, mark) {
-            (Question::CouldWin(at), Mark::Node(node)) if *at == self.start.at => {
+            (Question::CouldWin { at, .. }, Mark::Node(node)) if *at == self.start.at => {
                 trial.make_leader(node, &|_| true);
             }
             (Question::CouldBeLost(node), Mark::Entry(entry)) => {

@@ -1,6 +1,7 @@
 //! Tests of the form of lessons: what is wrong is named with its path.
 
 use super::*;
+use crate::answer::AnswerPart;
 
 /// A lesson without mistakes.
 const RIGHT: &str = r#"{
@@ -82,22 +83,6 @@ fn a_task_may_forbid_an_act() {
     assert_eq!(task.forbids(&Command::Restart { node }), None);
 }
 
-/// The run begins at the moment at which the lesson begins, and the judges of the cards and of the tasks are not mixed
-/// up.
-#[test]
-fn the_run_of_a_lesson_judges_its_cards_and_tasks() {
-    let lesson = Lesson::from_json(RIGHT).expect("it is right");
-    let mut events = Vec::new();
-    let mut timeline = lesson.begin(&mut events);
-    assert_eq!(timeline.present().now(), lesson.start.at);
-    timeline.command(Command::Timeout { node: NodeId(3).into() }, &mut events).expect("it runs");
-    timeline.seek(Micros::from_millis(500), &mut events);
-    let run = timeline.present();
-    assert!((0..3).all(|position| matches!(lesson.card(position, run), Some(Standing::Met(_)))));
-    assert!(matches!(lesson.task(0, run), Some(Standing::Met(_))));
-    assert_eq!((lesson.card(3, run), lesson.task(1, run)), (None, None));
-}
-
 #[test]
 fn mistakes_that_show_only_in_a_run_are_reported_with_their_paths() {
     let paths = |lesson: &Lesson| -> Vec<String> {
@@ -105,7 +90,7 @@ fn mistakes_that_show_only_in_a_run_are_reported_with_their_paths() {
     };
     let mut lesson = Lesson::from_json(RIGHT).expect("it is right");
     assert_eq!(paths(&lesson), [""; 0]);
-    let choice = Choice { say: "Yes.".to_owned(), when: Check::Leaders(1) };
+    let choice = Choice { say: "Yes.".to_owned(), when: Check::Leaders(1), why: None };
     lesson.prediction.answer = Question::Choices(vec![choice.clone(), choice]);
     lesson.tasks[0].solution.clear();
     assert_eq!(paths(&lesson), ["prediction.answer.choices", "tasks[0].solution"]);
@@ -190,11 +175,11 @@ fn the_right_answer_about_lost_entries_is_never_a_guess() {
     let logs =
         r#""initial": { "node-0": { "log": [1, 1] }, "node-1": { "log": [1] }, "node-2": { "log": [1] } }"#;
     let second = vec![Mark::Entry(mini_raft_protocol::EntryId::new(1, 2))];
-    assert_eq!(about_losses(logs).answer(), Some(RightAnswer::Marks(second.clone())));
+    assert_eq!(about_losses(logs).answer(), Some(AnswerPart::marks(second.clone())));
 
     let lesson = about_losses(&format!(r#"{logs}, "without": ["commit-majority"]"#));
     assert_eq!(lesson.prediction.answer.marks(lesson.when_asked().world()), second);
-    assert_eq!(lesson.answer(), Some(RightAnswer::Marks(second)));
+    assert_eq!(lesson.answer(), Some(AnswerPart::marks(second)));
 
     // node-1 lacks the entry, but the vote that it needs is gone.
     let wipe = ["crash", "wipe"].map(|act| format!(r#"{{ "at_ms": 0, "do": "{act}", "node": "node-2" }}"#));

@@ -23,7 +23,7 @@ impl Lesson {
         } else {
             self.verify_prediction(&mut mistakes);
         }
-        for (number, scene) in self.guide.scenes.iter().enumerate() {
+        for (number, scene) in self.scenes.iter().enumerate() {
             if scene.start.play(&scene.steps, Vec::new(), scene.until).is_none() {
                 mistakes.add(self.path_to_end_of_scene(number), &too_long);
             }
@@ -51,9 +51,10 @@ impl Lesson {
         let mut attempt = Attempt::new(self.clone(), LessonProgress::default());
         for position in 0..attempt.pages.len() {
             attempt.go_to(position);
-            let Some(about) = attempt.about().filter(|about| !about.entries.is_empty()).cloned() else {
+            let about = attempt.about().clone();
+            if about.entries.is_empty() {
                 continue;
-            };
+            }
             let field = match attempt.page() {
                 Page::Card(page) => format!("{}.about", self.path_to_page(page)),
                 Page::Question => "prediction.ask_about".to_owned(),
@@ -89,14 +90,14 @@ impl Lesson {
 
     /// Returns where the file has the `until_ms` of a scene: in the page that begins it.
     fn path_to_end_of_scene(&self, scene: usize) -> String {
-        let pages = &self.guide.cards;
+        let pages = &self.card_pages;
         let first = pages.iter().position(|page| page.scene == Some(scene)).unwrap_or_default();
         format!("{}.until_ms", self.path_to_page(first))
     }
 
     /// Returns where the file has this page of a card.
     fn path_to_page(&self, position: usize) -> String {
-        let pages = &self.guide.cards;
+        let pages = &self.card_pages;
         let card = pages[position].card;
         // The first page of a card is the card itself, and the others are in its list `then`.
         let earlier_pages = pages[..position].iter().filter(|page| page.card == card).count();

@@ -54,7 +54,7 @@ fn config() -> NodeSetup {
     }
 }
 
-/// Whether this is [`config`]. `max_inflight` may also be 1, because the steps of released lectures depend on that.
+/// Whether this is [`config`]. `max_inflight` may also be 1, because the steps of some stored lectures depend on that.
 fn is_config(given: &NodeSetup) -> bool {
     *given == NodeSetup { max_inflight: given.max_inflight.min(1), ..config() }
 }

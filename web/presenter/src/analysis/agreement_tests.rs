@@ -487,7 +487,7 @@ fn all_parts_agree_in_random_lectures() {
 #[test]
 fn all_parts_agree_on_every_page_of_every_lesson() {
     let mut compared = BTreeSet::new();
-    for lesson in 0..=mini_raft_course::lesson::library().len() {
+    for lesson in 0..mini_raft_course::lesson::library().len() {
         let mut session = opened(&format!("#lesson={lesson}"));
         for page in 0..session.course.open().expect("it is open").attempt.pages.len() {
             session.update(CourseMsg::GoTo(page));

@@ -25,7 +25,7 @@ pub enum Place {
 }
 
 impl Place {
-    /// Reads what [`fmt::Display`] has written. `None` for the id of a bookmark of an earlier version.
+    /// Reads what [`fmt::Display`] has written. `None` for any other text.
     pub(crate) fn parse(name: &str) -> Option<Place> {
         match name.split_once('.') {
             Some(("lesson", lesson)) => Some(Place::Lesson(lesson.to_owned())),

@@ -64,14 +64,14 @@ pub fn log(terms: &[u64]) -> String {
 pub fn question(unit: Unit, lesson: &Lesson, world: &World) -> String {
     let is_one_down = world.machines().iter().any(|machine| machine.node().is_none());
     let premise = match lesson.prediction.answer {
-        Question::CouldWin(_) if lesson.guide.all_back => {
+        Question::CouldWin { all_back: true, .. } => {
             t!("Include servers that are down: suppose that all restart, and all links work.")
         }
-        Question::CouldWin(_) if is_one_down => t!("Ignore servers that are down: they stay down."),
+        Question::CouldWin { .. } if is_one_down => t!("Ignore servers that are down: they stay down."),
         Question::CouldBeLost(_) if is_one_down => t!("Include servers that are down: they may restart."),
         _ => "",
     };
-    let ask = match lesson.guide.ask_template {
+    let ask = match lesson.prediction.ask_template {
         Some((template, node)) => translate(template).replace("{node}", &node.to_string()),
         None => words(unit, &lesson.prediction.ask).to_owned(),
     };

@@ -45,7 +45,7 @@ pub fn Sidebar() -> impl IntoView {
 fn Panels() -> impl IntoView {
     let shared = use_shared();
     let open = use_preferences().tab;
-    // An older version of the page may have stored the name of another panel.
+    // The stored name may be that of no panel.
     effect(move || {
         if !PANELS.iter().any(|panel| panel.name == open.get()) {
             open.set(tab::EVENTS.to_owned());

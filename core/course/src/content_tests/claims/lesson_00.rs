@@ -10,7 +10,7 @@ const CONSENSUS: Screen = (6, 2);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(0),
+        answer: vec![AnswerPart::Choice(0)],
         in_flight: &[
             (COPIES_IN_FLIGHT, &[AppendEntries]),
             // Here, heartbeats and their answers overlap, so some are always in flight.

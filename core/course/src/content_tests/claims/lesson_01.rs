@@ -13,7 +13,7 @@ const ONE_WINNER: Screen = (4, 7);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Nodes(vec![NodeId(1)]),
+        answer: AnswerPart::nodes(vec![NodeId(1)]),
         in_flight: &[
             (FIRST_CANDIDATE, &[RequestVote]),
             (TWO_CANDIDATES, &[RequestVote]),

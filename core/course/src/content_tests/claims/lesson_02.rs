@@ -15,7 +15,7 @@ const NEXT_LEADER: Screen = (4, 5);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Number(2),
+        answer: vec![AnswerPart::Number(2)],
         in_flight: &[
             (QUESTION, &[AppendEntries]),
             (COPIES_IN_FLIGHT, &[AppendEntries]),

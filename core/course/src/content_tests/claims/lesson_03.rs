@@ -9,7 +9,7 @@ const STEPPED_DOWN: Screen = (4, 2);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(1),
+        answer: vec![AnswerPart::Choice(1)],
         in_flight: &[],
         last_hint: json!([isolate(0), {"leaders": 2}, {"do": "heal"}]),
     }

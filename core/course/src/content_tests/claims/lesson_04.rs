@@ -11,7 +11,7 @@ const ONE_WINNER: Screen = (4, 2);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Number(1),
+        answer: vec![AnswerPart::Number(1)],
         in_flight: &[(ALL_CANDIDATES, &[RequestVote])],
         last_hint: json!([on("timeout", 2)]),
     }

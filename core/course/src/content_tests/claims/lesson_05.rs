@@ -1,6 +1,7 @@
 //! Entries that can be lost
 
 use super::*;
+use crate::lesson::Mark;
 
 const LESSON: usize = 5;
 
@@ -13,7 +14,7 @@ const ANSWER: Screen = (4, 5);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Entries(NodeId(0), vec![EntryId::new(1, 3)]),
+        answer: AnswerPart::marks(vec![Mark::Entry(EntryId::new(1, 3))]),
         in_flight: &[(FIRST_TRY_REFUSED, &[AppendEntries]), (SECOND_TRY, &[AppendEntries])],
         last_hint: json!([isolate(1), link("heal", 0, 1), {"leaders": 2}, {"do": "heal"}]),
     }

@@ -10,7 +10,7 @@ const HIGH_TERM_OLD_LOG: Screen = (3, 2);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Nodes([1, 3, 4].map(NodeId).to_vec()),
+        answer: AnswerPart::nodes([1, 3, 4].map(NodeId).to_vec()),
         in_flight: &[(LONGER_LOG_REFUSES, &[RequestVoteReply])],
         last_hint: json!([on("timeout", 1)]),
     }

@@ -10,7 +10,7 @@ const LEADER_WITHOUT_OSLO: Screen = (4, 3);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(0),
+        answer: vec![AnswerPart::Choice(0)],
         in_flight: &[(LEADER_WITHOUT_OSLO, &[AppendEntries])],
         last_hint: json!([
             on("crash", 0), on("restart", 4), {"do": "heal"}, on("timeout", 4), {"leader": "node-4"}, on("restart", 0)

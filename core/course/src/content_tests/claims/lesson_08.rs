@@ -9,7 +9,7 @@ const ANSWER: Screen = (4, 2);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(0),
+        answer: vec![AnswerPart::Choice(0)],
         in_flight: &[],
         last_hint: json!([isolate(1), link("heal", 0, 2)]),
     }

@@ -8,7 +8,7 @@ const LOG_SENT_AGAIN: Screen = (2, 1);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(1),
+        answer: vec![AnswerPart::Choice(1)],
         in_flight: &[],
         last_hint: json!([
             members("remove", 4),

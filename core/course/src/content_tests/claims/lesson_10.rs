@@ -13,7 +13,7 @@ const RETURN_WITHOUT_ELECTION: Screen = (4, 7);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(1),
+        answer: vec![AnswerPart::Choice(1)],
         in_flight: &[],
         last_hint: json!([cuts_towards_leader(), send("Oslo")]),
     }

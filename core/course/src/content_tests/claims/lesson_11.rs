@@ -9,7 +9,7 @@ const OLD_LEADER_HAS_OSLO: Screen = (4, 1);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(0),
+        answer: vec![AnswerPart::Choice(0)],
         in_flight: &[],
         last_hint: json!([
             isolate(0), {"leaders": 2}, send("Rome"), has_city("leader", "Rome"),

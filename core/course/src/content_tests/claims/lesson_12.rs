@@ -8,7 +8,7 @@ const REQUEST_REPEATED: Screen = (3, 2);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(1),
+        answer: vec![AnswerPart::Choice(1)],
         in_flight: &[(REQUEST_REPEATED, &[AppendEntries, AppendEntriesReply])],
         last_hint: json!([on("crash", 0), {"entry": {"index": 5, "on": 4}}, on("restart", 0)]),
     }

@@ -17,7 +17,7 @@ const ONE_SIDE_COMMITS: Screen = (4, 4);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(1),
+        answer: vec![AnswerPart::Choice(1)],
         in_flight: &[
             (QUESTION, &[AppendEntries]),
             (JOINT_CONFIGURATION, &[AppendEntries]),
@@ -75,7 +75,7 @@ fn of_two_majorities_that_share_nobody_only_the_old_one_commits() {
 
 #[test]
 fn without_the_joint_majorities_both_sides_commit() {
-    let mut scene = lesson(LESSON).guide.scenes.remove(0);
+    let mut scene = lesson(LESSON).scenes.remove(0);
     scene.start.scenario.setup.without = vec![Rule::JointNeedsBoth];
     let run = scene.start.play(&scene.steps, Vec::new(), scene.until).expect("a short run");
     assert!([0, 2].into_iter().all(|id| node(run.world(), id).commit_index() >= Index(3)));

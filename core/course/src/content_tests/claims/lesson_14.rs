@@ -12,7 +12,7 @@ const QUESTION: Screen = (4, 1);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(1),
+        answer: vec![AnswerPart::Choice(1)],
         in_flight: &[
             (SNAPSHOT_SENT, &[InstallSnapshot]),
             (COPY_IS_LATE, &[InstallSnapshot]),

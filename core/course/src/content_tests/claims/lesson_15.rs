@@ -8,7 +8,7 @@ const QUESTION: Screen = (3, 1);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choice(1),
+        answer: vec![AnswerPart::Choice(1)],
         in_flight: &[],
         last_hint: json!([
             isolate(4), send("Oslo"), has_city("leader", "Oslo"), on("crash", 0), {"do": "heal"}, on("timeout", 4)

@@ -5,7 +5,7 @@ use mini_raft_sim::cluster::{Command, EventKind};
 use mini_raft_sim::scenario::Scenario;
 
 use super::*;
-use crate::lesson::{Lesson, Question, StartingPoint, builtin};
+use crate::lesson::{Lesson, Question, StartingPoint, library};
 
 const LESSON: usize = 16;
 
@@ -19,7 +19,7 @@ const DISTANT_SITES: Screen = (5, 1);
 
 pub(super) fn claims() -> Claims {
     Claims {
-        answer: RightAnswer::Choices(vec![2, 3]),
+        answer: AnswerPart::choices(vec![2, 3]),
         in_flight: &[],
         last_hint: json!([{"do": "transfer", "to": "node-0"}, {"leader": "node-0"}, send("Rome")]),
     }
@@ -88,7 +88,7 @@ fn the_right_placements_survive_the_loss_of_each_site_and_the_others_do_not() {
     let lesson = lesson(LESSON);
     let Question::Several(choices) = &lesson.prediction.answer else { panic!("several are right") };
     let right = (0..choices.len()).filter(|choice| !may_fail(&choices[*choice].say).contains(&false));
-    assert_eq!(lesson.answer(), Some(RightAnswer::Choices(right.collect())));
+    assert_eq!(lesson.answer(), Some(AnswerPart::choices(right.collect())));
 }
 
 #[test]
@@ -97,18 +97,17 @@ fn a_commit_takes_4_ms_within_a_site_and_82_ms_between_sites() {
     let times = |start| [0, 1, 2, 3, 4].map(|leader| commit_time(start, leader).0);
     let three_and_two = lesson.tasks[0].start.as_ref().expect("a run of its own");
     assert_eq!(times(three_and_two), [4_000, 4_000, 4_000, 82_000, 82_000]);
-    assert_eq!(times(&lesson.guide.scenes.last().expect("a scene").start), [82_000; 5]);
+    assert_eq!(times(&lesson.scenes.last().expect("a scene").start), [82_000; 5]);
 }
 
 #[test]
 fn a_message_takes_1_ms_within_a_site_and_40_ms_between_sites() {
-    let Lesson { start, guide, tasks, .. } = lesson(LESSON);
-    let scenes = guide.scenes.iter().map(|scene| (&scene.start, &scene.sites));
-    let task = tasks[0].start.as_ref().zip(guide.tasks_sites[0].as_ref());
-    let runs =
-        Vec::from_iter(scenes.chain([(&start, &guide.sites)]).chain(task).filter(|it| !it.1.is_empty()));
-    assert_eq!(runs.len(), 4);
-    for (start, sites) in runs {
+    let Lesson { start, scenes, tasks, .. } = lesson(LESSON);
+    let starts = scenes.iter().map(|scene| &scene.start).chain([&start]).chain(&tasks[0].start);
+    let with_sites: Vec<_> = starts.filter(|start| !start.sites.is_empty()).collect();
+    assert_eq!(with_sites.len(), 4);
+    for start in with_sites {
+        let sites = &start.sites;
         let run = start.play(&[], Vec::new(), start.at).expect("a short run");
         for (from, to, link) in run.world().network().links().filter(|(from, to, _)| from != to) {
             let is_near = sites.iter().any(|site| site.servers.contains(&from) && site.servers.contains(&to));
@@ -127,8 +126,7 @@ fn a_file_must_put_each_server_into_one_of_several_sites() {
         (json!([site(&[0, 1, 2]), site(&[3, 4, 5])]), "sites[1].servers[2]"),
         (json!([site(&[0, 1, 2, 3, 4])]), "at least two sites"),
     ] {
-        let mut file: Value =
-            serde_json::from_str(builtin("16_sites").expect("a lesson").json).expect("JSON");
+        let mut file: Value = serde_json::from_str(library()[LESSON].json).expect("JSON");
         file["sites"] = sites;
         let mistakes = Lesson::from_json(&file.to_string()).expect_err(mistake).to_string();
         assert!(mistakes.contains(mistake), "{mistakes}");

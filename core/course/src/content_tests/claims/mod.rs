@@ -30,14 +30,14 @@ use serde_json::{Value, json};
 use super::hints::{first_task, follow, has_city, isolate, link, members, on, send};
 use super::tasks::{assert_loses, assert_solved_in_small_letters, assert_solves, standing_after};
 use super::{Screen, lesson, screen_of, steps};
+use crate::answer::AnswerPart;
 use crate::attempt::Attempt;
-use crate::lesson::RightAnswer;
 use crate::progress::LessonProgress;
 
 /// What every lesson must state. The tests of the whole course check it.
 pub(super) struct Claims {
     /// The answer that the lesson explains. Choices count from 0.
-    pub answer: RightAnswer,
+    pub answer: Vec<AnswerPart>,
     /// The screens that talk about messages in flight, with the kinds of these messages.
     pub in_flight: &'static [(Screen, &'static [MessageKind])],
     /// The last hint of the first task: actions in a paused run, and conditions up to which it plays.
@@ -105,7 +105,7 @@ fn assert_first_card_needs_isolation_and_write(number: usize) {
     let one_cut = r#"{ "at_ms": 600, "do": "cut", "from": "node-0", "to": "node-1" },
                      { "at_ms": 610, "do": "set", "client": "you", "key": "city", "value": "Rome" }"#;
     let lesson = lesson(number);
-    let last_page = lesson.guide.cards.iter().rfind(|page| page.card == 0).expect("a first card");
+    let last_page = lesson.card_pages.iter().rfind(|page| page.card == 0).expect("a first card");
     for json in [no_write, one_cut] {
         let checks = last_page.when.iter().cloned().collect();
         let run = lesson.start.play(&steps(json), checks, lesson.until).expect("a short run");

@@ -10,7 +10,8 @@ use mini_raft_sim::servers::{log_of, reaches_majority};
 use mini_raft_sweep::short_or_full;
 
 use super::*;
-use crate::lesson::{Mark, Question, RightAnswer};
+use crate::answer::AnswerPart;
+use crate::lesson::{Mark, Question};
 use crate::moves::election::leads;
 use crate::practice;
 use crate::what_if::risk::{Risk, risk};
@@ -197,7 +198,8 @@ fn exactly_the_entries_at_risk_can_be_lost() {
 fn the_runs_of_practice_agree_with_its_answers() {
     for number in 1..=short_or_full(18, 150) {
         let lesson = practice::question(number);
-        let (present, answer) = (lesson.when_asked(), lesson.answer());
+        let present = lesson.when_asked();
+        let answer = lesson.answer().expect("it has an answer");
         for mark in lesson.prediction.answer.marks(present.world()) {
             let mut run = present.clone();
             let (steps, end) = lesson.demonstration(mark);
@@ -207,23 +209,24 @@ fn the_runs_of_practice_agree_with_its_answers() {
             }
             run.run_until(end, &mut Vec::new());
             let world = run.world();
-            let (is_shown, is_right) = match (&lesson.prediction.answer, &answer, mark) {
-                (_, Some(RightAnswer::Nodes(right)), Mark::Node(node)) => {
-                    (leads(world, node) && reaches_majority(world, node), right.contains(&node))
+            let is_shown = match (&lesson.prediction.answer, mark) {
+                (Question::CouldWin { .. }, Mark::Node(node)) => {
+                    leads(world, node) && reaches_majority(world, node)
                 }
-                (Question::CouldBeLost(_), Some(RightAnswer::Marks(right)), Mark::Entry(entry)) => {
-                    (!world.machines().iter().any(|it| log_of(it).holds(entry)), right.contains(&mark))
+                (Question::CouldBeLost(_), Mark::Entry(entry)) => {
+                    !world.machines().iter().any(|it| log_of(it).holds(entry))
                 }
-                (Question::Forgotten(node), Some(RightAnswer::Marks(right)), _) => {
+                (Question::Forgotten(node), _) => {
                     let disk = present.world().machines()[node.0 as usize].disk();
                     let is_on_disk = match mark {
                         Mark::Entry(entry) => disk.log().holds(entry),
                         other => matches!(other, Mark::Vote(..)),
                     };
-                    (!is_on_disk, right.contains(&mark))
+                    !is_on_disk
                 }
                 other => panic!("{number}: {other:?}"),
             };
+            let is_right = answer.contains(&AnswerPart::Mark(mark));
             assert_eq!(is_shown, is_right, "{number}, {mark:?}");
         }
     }

@@ -300,7 +300,7 @@ fn chinese_queries_are_ranked_by_the_same_rule() {
 
 #[test]
 fn a_translation_is_searched_by_characters_and_english_still_works() {
-    let entry = entries().find(|entry| entry.id == "lying-servers").expect("a released id");
+    let entry = entries().find(|entry| entry.id == "lying-servers").expect("an id never changes");
     let messages = json!({ &entry.ask: ["服务器说谎怎么办？"], &entry.words: ["拜占庭，恶意"] });
     let catalogue = json!({ "plurals": vec![0; 200], "messages": messages });
     set_catalogue(Some(Catalogue::read(&catalogue.to_string()).expect("a catalogue")));

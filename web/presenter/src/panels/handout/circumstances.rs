@@ -35,14 +35,14 @@ pub(super) fn of_question(open: &OpenLesson, names: &Names) -> Vec<String> {
     let lesson = &open.attempt.lesson;
     let mut sentences = Vec::new();
     if !open.attempt.could_sites_be_the_answer() {
-        for site in &lesson.guide.sites {
+        for site in &lesson.start.sites {
             let servers = all_names(&site.servers);
             sentences.push(tr!("The site “{site}” has {servers}.", site = open.words(&site.name)));
         }
     }
     match lesson.prediction.answer {
         // These ask about all futures, whatever their timing.
-        Question::CouldWin(_) | Question::CouldBeLost(_) => {}
+        Question::CouldWin { .. } | Question::CouldBeLost(_) => {}
         Question::Forgotten(node) => sentences.extend(world.machine(node).and_then(stored_vote)),
         _ => {
             sentences.extend(timers(world));

@@ -63,7 +63,7 @@ impl TaskState {
 pub(super) fn checklist(unit: Unit, attempt: &Attempt, run: &Run, is_playing: bool) -> Vec<PartView> {
     let Page::Task(task) = attempt.page() else { return Vec::new() };
     let parts = attempt.checklist(run);
-    let names = attempt.lesson.guide.part_names.get(task).map_or(&[][..], Vec::as_slice);
+    let names = &attempt.lesson.tasks[task].part_names;
     let has_task_failed = parts.iter().any(|(_, status)| status.is_failed());
     let mut rows: Vec<PartView> = Vec::new();
     for Range { start, end } in row_ranges(parts.len(), names) {

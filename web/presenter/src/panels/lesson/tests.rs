@@ -236,7 +236,7 @@ fn a_task_without_names_takes_its_words_from_its_condition() {
         ["open: A server leads. Nobody leads now.", "done: node-3 is not the newest running leader."]
     );
     let mut unnamed = lesson(0);
-    unnamed.guide.part_names.clear();
+    unnamed.tasks[0].part_names.clear();
     assert_eq!(
         parts_after(unnamed, &[], 300)[1],
         "open: Then a client succeeds with set city = Paris or paris."
@@ -260,7 +260,7 @@ fn the_advice_to_play_on_never_loses_a_task() {
     for (stem, lesson) in Syllabus::default().lessons() {
         for (number, task) in lesson.tasks.iter().enumerate() {
             let mut attempt = Attempt::new(lesson.clone(), Default::default());
-            attempt.go_to(attempt.first_page_of(lesson.cards.len() + 1 + number));
+            attempt.go_to(attempt.first_page_of(lesson.card_count() + 1 + number));
             let mut runs = vec![attempt.begin_run().timeline.present().clone()];
             for steps in task.wrong.iter().map(|wrong| &wrong.steps).chain([&task.solution]) {
                 let mut run = runs[0].clone();

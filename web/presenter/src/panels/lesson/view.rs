@@ -7,7 +7,7 @@ use mini_raft_course::attempt::{Action, Attempt, Page, ShownMoves};
 use mini_raft_course::parts::Part;
 use mini_raft_course::progress::LessonProgress;
 use mini_raft_course::syllabus::{LAST_ESSENTIAL, Syllabus};
-use mini_raft_sim::scenario_reader;
+use mini_raft_sim::scenario;
 
 use super::checklist::{PartView, TaskState, checklist};
 use super::strings;
@@ -319,7 +319,7 @@ fn page_text(open: &OpenLesson, action: Action) -> String {
 fn task_rule(task: &Task, session: &PageSession) -> String {
     let mut actions = Vec::new();
     for forbidden in &task.forbid {
-        let action = scenario_reader::Action::ALL.iter().find(|action| action.as_str() == forbidden.act);
+        let action = scenario::Action::ALL.iter().find(|action| action.as_str() == forbidden.act);
         if let Some(&action) = action
             && session.screen().allows(Part::of_action(action))
         {
@@ -357,7 +357,7 @@ fn button(open: &OpenLesson, action: Action, session: &PageSession) -> ButtonVie
         Action::Play => (t!("Play the run"), ButtonKind::Play),
         Action::Select(_) => (card_label.unwrap_or(t!("Show why")), ButtonKind::Other),
         // A question without cards stands alone. In a lesson, the student predicts what the run will show.
-        Action::Answer if attempt.lesson.cards.is_empty() => (t!("That is my answer"), ButtonKind::Answer),
+        Action::Answer if attempt.lesson.is_only_question() => (t!("That is my answer"), ButtonKind::Answer),
         Action::Answer => (t!("That is my prediction"), ButtonKind::Answer),
         Action::StartOver => match attempt.shown_moves(session.run().present().journal()) {
             Some(ShownMoves::Partly | ShownMoves::All) => (t!("Try it yourself"), ButtonKind::Other),
@@ -445,7 +445,7 @@ fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> Judgem
         (Page::Card(page), Some(Standing::Met(_)))
             if attempt.met_at().is_some()
                 && !attempt.is_only_text()
-                && attempt.lesson.guide.cards[page].select.is_none()
+                && attempt.lesson.card_pages[page].select.is_none()
                 && !session.player.is_playing() =>
         {
             (TaskState::Done, t!("Done."))
@@ -534,7 +534,7 @@ fn answer(open: &OpenLesson) -> AnswerView {
         choices: (0..open.choices().len()).map(|position| choice(open, position)).collect(),
         are_logs: matches!(question, Question::Logs(_)),
         beside: beside(question),
-        can_show: lesson.cards.is_empty() && !lesson.steps.is_empty(),
+        can_show: lesson.is_only_question() && !lesson.steps.is_empty(),
         case: open.case.as_ref().map(CaseView::decided),
     }
 }

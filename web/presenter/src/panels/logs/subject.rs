@@ -26,9 +26,10 @@ pub fn are_logs_the_subject(session: &PageSession) -> bool {
     match &open.attempt.lesson.prediction.answer {
         // These bring logs of their own.
         Question::Logs(_) | Question::Decides { .. } => false,
-        Question::Removed(_) | Question::CouldWin(_) | Question::CouldBeLost(_) | Question::Forgotten(_) => {
-            true
-        }
+        Question::Removed(_)
+        | Question::CouldWin { .. }
+        | Question::CouldBeLost(_)
+        | Question::Forgotten(_) => true,
         Question::Choices(choices) | Question::Several(choices)
             if choices.iter().any(|choice| asks_about_logs(&choice.when)) =>
         {

@@ -33,7 +33,7 @@ pub(super) fn lesson_topic(session: &PageSession) -> Option<Reason> {
         lesson.prediction.answer,
         Question::CouldBeLost(_) | Question::Forgotten(_) | Question::Removed(_)
     );
-    match lesson.guide.answer_shows {
+    match lesson.prediction.shows {
         Some(Reason::Lease) if offers_entries => None,
         topic => topic,
     }

@@ -50,7 +50,7 @@ pub(in crate::session) fn in_words(unit: Unit, lesson: &Lesson, answer: &[Answer
 
 /// Returns the right answer. This plays the lesson's run.
 pub(in crate::session) fn right_answer(lesson: &Lesson) -> Vec<AnswerPart> {
-    lesson.answer().map(AnswerPart::all_of).unwrap_or_default()
+    lesson.answer().unwrap_or_default()
 }
 
 /// Returns the stored answer. `None` without one, and if its verdict shows that the choices have changed since.
@@ -91,7 +91,7 @@ pub(super) fn checked_choices(
         });
     }
     let Some(given) = given else { return choices };
-    // A stored answer may be from a release in which the question had other choices.
+    // A stored answer may name a choice that the question does not have.
     let is_still_offered = given.iter().all(|part| choices.iter().any(|choice| choice.part == *part));
     if !is_still_offered {
         return choices;
@@ -100,7 +100,7 @@ pub(super) fn checked_choices(
         choice.is_chosen = Some(given.contains(&choice.part));
         // A question that stands alone has no cards. There, each wrong or missing mark gets a run that shows why.
         if let AnswerPart::Mark(mark) = choice.part
-            && lesson.cards.is_empty()
+            && lesson.is_only_question()
             && choice.is_chosen != Some(choice.is_right)
         {
             (choice.steps, choice.shown_at) = lesson.demonstration(mark);
@@ -148,9 +148,9 @@ fn explained_choices(
         Question::Choices(all) | Question::Several(all) => {
             for (position, choice) in all.iter().enumerate() {
                 let part = AnswerPart::Choice(position);
-                let why = match lesson.guide.reasons.get(position) {
-                    Some(Some(why)) => texts::words(unit, why).to_owned(),
-                    _ => why_choice(unit, lesson, choice, right.contains(&part)),
+                let why = match &choice.why {
+                    Some(why) => texts::words(unit, why).to_owned(),
+                    None => why_choice(unit, lesson, choice, right.contains(&part)),
                 };
                 explained.push((part, why));
             }

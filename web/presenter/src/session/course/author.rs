@@ -2,7 +2,6 @@
 
 use mini_raft_core::lesson::Lesson;
 use mini_raft_core::time::Micros;
-use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::{LessonForm, Outline, Suggestions};
 use mini_raft_course::moves::made::Made;
 
@@ -50,7 +49,7 @@ pub fn lesson_draft(run: &ActiveRun, form: &LessonForm) -> (String, Vec<String>)
 /// Returns the right answer in words, for a form without mistakes. This plays the lesson's run.
 pub fn lesson_key(run: &ActiveRun, form: &LessonForm) -> Option<String> {
     let lesson = Lesson::from_json(&lesson_draft(run, form).0).ok()?;
-    Some(in_words(Unit::Own, &lesson, &AnswerPart::all_of(lesson.answer()?)))
+    Some(in_words(Unit::Own, &lesson, &lesson.answer()?))
 }
 
 fn suggestions(run: &ActiveRun, form: &LessonForm) -> Suggestions {

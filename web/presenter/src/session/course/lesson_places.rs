@@ -143,7 +143,7 @@ pub(super) fn run_of_lesson(attempt: &Attempt, new: NewRun, lesson: LessonBookma
     run.lesson = Some(lesson);
     run.sites = attempt.sites().to_vec();
     run.teaches_voting_rule =
-        attempt.lesson.guide.cards.iter().any(|page| page.shows == Some(Reason::VotingRule));
+        attempt.lesson.card_pages.iter().any(|page| page.shows == Some(Reason::VotingRule));
     // The numbers matter only to sessions. In other lessons, they would be one more thing to explain.
     run.has_request_numbers = attempt.is_about_sessions();
     if attempt.has_run_of_task() { run.with_moves() } else { run }

@@ -422,7 +422,7 @@ impl Course {
         let next = attempt.position() + 1;
         // A question of a sheet that was never answered keeps its answer to itself.
         let is_skipped =
-            *unit != Unit::Own && attempt.lesson.cards.is_empty() && attempt.state.progress.said.is_none();
+            *unit != Unit::Own && attempt.lesson.is_only_question() && attempt.state.progress.said.is_none();
         if next < attempt.pages.len() && !is_skipped {
             self.change_open(|open| open.go_to(next, player));
         } else if let Some(next) = self.syllabus.next(*unit) {

@@ -4,8 +4,7 @@ use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
 use mini_raft_core::judge::Standing;
-use mini_raft_core::lesson::guide::Select;
-use mini_raft_core::lesson::{Question, RightAnswer};
+use mini_raft_core::lesson::{Question, Select};
 use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Command, Setup, World};
 use mini_raft_core::timeline::Timeline;
@@ -75,9 +74,9 @@ impl OpenLesson {
         attempt: Attempt,
     ) -> OpenLesson {
         let lesson = &attempt.lesson;
-        let asks_for_one_node = !lesson.cards.is_empty()
+        let asks_for_one_node = !lesson.is_only_question()
             && matches!(lesson.prediction.answer, Question::Nodes(_))
-            && matches!(lesson.answer(), Some(RightAnswer::Nodes(nodes)) if nodes.len() == 1);
+            && right_answer(lesson).len() == 1;
         let mut open = OpenLesson {
             unit,
             asks_for_one_node,
@@ -297,7 +296,7 @@ impl OpenLesson {
     pub(super) fn answer(&mut self, answer: Vec<AnswerPart>) {
         let lesson = &self.attempt.lesson;
         let right = right_answer(lesson);
-        // The progress is the same in every language, and earlier releases read these words.
+        // The stored progress must be the same in every language.
         let words = i18n::in_english(|| in_words(self.unit, lesson, &answer));
         self.attempt.answer(answer, words, &right);
         self.reveal_answer(right);
@@ -409,7 +408,7 @@ impl OpenLesson {
     pub fn is_changed(&self, run: &ActiveRun) -> bool {
         let attempt = &self.attempt;
         // Cards without conditions go on with whatever the student has done.
-        let has_script = attempt.lesson.guide.cards.iter().any(|page| page.when.is_some());
+        let has_script = attempt.lesson.card_pages.iter().any(|page| page.when.is_some());
         let is_done_by_hand = attempt.met_at().is_some() && !attempt.is_only_text();
         let describes_run = match attempt.page() {
             Page::Card(_) | Page::Answer => true,

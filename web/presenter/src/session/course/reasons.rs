@@ -1,6 +1,6 @@
 //! Why each choice of a computed question is right or wrong, in a sentence.
 
-use mini_raft_core::lesson::{Lesson, Mark, Question, RightAnswer};
+use mini_raft_core::lesson::{Lesson, Mark, Question};
 use mini_raft_core::raft::{EntryId, Fact, Index, NodeId, RoleName};
 use mini_raft_core::scenario::EventLike;
 use mini_raft_core::sim::{Command, Event, EventKind, World};
@@ -20,7 +20,7 @@ use crate::{tr, trn};
 /// Returns everything that a student can mark, each with its reason. This plays the lesson's run.
 pub(super) fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
     let question = &lesson.prediction.answer;
-    let answer = lesson.answer();
+    let right = lesson.answer().unwrap_or_default();
     let run = match question {
         // The cards before the question may have added entries or servers to choose from.
         Question::Removed(_) | Question::Nodes(_) => Attempt::run_at_question(lesson),
@@ -29,25 +29,16 @@ pub(super) fn reasons(lesson: &Lesson) -> Vec<(Mark, String)> {
     let world = run.world();
     let mut reasons = Vec::new();
     for mark in question.marks(world) {
-        let is_right = answer.as_ref().is_some_and(|answer| includes(answer, mark));
+        let is_right = right.contains(&AnswerPart::Mark(mark));
         reasons.push((mark, reason(lesson, world, mark, is_right)));
     }
     reasons
 }
 
-fn includes(answer: &RightAnswer, mark: Mark) -> bool {
-    match (answer, mark) {
-        (RightAnswer::Nodes(nodes), Mark::Node(node)) => nodes.contains(&node),
-        (RightAnswer::Entries(_, entries), Mark::Entry(entry)) => entries.contains(&entry),
-        (RightAnswer::Marks(marks), _) => marks.contains(&mark),
-        _ => false,
-    }
-}
-
 /// Says why a mark belongs to the right answer, or why it does not.
 fn reason(lesson: &Lesson, world: &World, mark: Mark, is_right: bool) -> String {
     match (&lesson.prediction.answer, mark) {
-        (Question::CouldWin(_), Mark::Node(node)) => {
+        (Question::CouldWin { .. }, Mark::Node(node)) => {
             let Some(machine) = world.machine(node) else { return String::new() };
             sentences([of_ballot(&ballot(world, machine)), what_if::once_back(world, machine)])
         }
@@ -100,7 +91,7 @@ fn why_not_elected(lesson: &Lesson, wanted: &EventLike, node: NodeId) -> String 
                 break;
             }
             EventKind::Vote { candidate, .. }
-                if includes(&winners, Mark::Node(candidate))
+                if winners.contains(&AnswerPart::Mark(Mark::Node(candidate)))
                     && term.is_none_or(|term| term == event.term.0) =>
             {
                 return tr!("Its timer was still running when {candidate} asked.");

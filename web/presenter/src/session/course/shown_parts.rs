@@ -4,8 +4,7 @@ use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::Command;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Page;
-use mini_raft_course::lesson::guide::About;
-use mini_raft_course::lesson::{Mark, Question};
+use mini_raft_course::lesson::{About, Mark, Question};
 use mini_raft_course::parts::{Part, Parts};
 
 use super::{Course, OpenLesson};
@@ -82,7 +81,7 @@ impl Course {
     /// The servers that could win, while the page gives them as the answer about this very moment.
     pub(crate) fn possible_winners(&self, run: &ActiveRun) -> impl Iterator<Item = u32> {
         let open = self.lesson_of(run).filter(|open| {
-            matches!((open.attempt.page(), &open.attempt.lesson.prediction.answer), (Page::Answer, Question::CouldWin(at)) if *at == run.now())
+            matches!((open.attempt.page(), &open.attempt.lesson.prediction.answer), (Page::Answer, Question::CouldWin { at, .. }) if *at == run.now())
         });
         open.into_iter().flat_map(right_nodes).map(|node| node.0)
     }
@@ -112,7 +111,7 @@ impl Course {
         if !self.describes_present(run) {
             return None;
         }
-        self.open()?.attempt.about()
+        Some(self.open()?.attempt.about())
     }
 
     /// Whether the author has said what this moment is about. A question and a task need the whole picture.

@@ -1,4 +1,4 @@
-//! Reads the answers that earlier releases have stored, which are only English words. These words are a file format, so
+//! Reads the answers that stored progress has only as English words. These words are a file format, so
 //! they stay as they are when the page's words change.
 
 use mini_raft_core::lesson::{Mark, Question};
@@ -9,7 +9,7 @@ use mini_raft_course::decision::Decision;
 use crate::text::lesson::log;
 
 const SEPARATOR: &str = ", ";
-/// The choices that have other words today: their released words, and their position.
+/// The choices that stored progress has in other words than the lesson: those words, and the position.
 const REWORDED: [(&str, usize); 1] = [("No, its requests keep their timers from ending.", 1)];
 
 /// Returns the answer that these words give to this question. `None` if they do not answer it.

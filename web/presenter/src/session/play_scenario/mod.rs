@@ -27,7 +27,7 @@ const SETUP: &str = r#"{
 static EMPTY: LazyLock<Scenario> =
     LazyLock::new(|| Scenario::from_json(SETUP).expect("the scenario of Play is valid"));
 
-/// What the scripted client writes. Links only count its requests, so a released script must never change.
+/// What the scripted client writes. Links only count its requests, so a script must never change.
 struct Script {
     key: &'static str,
     values: [&'static str; 5],
@@ -43,7 +43,7 @@ const CITIES: Script = Script {
     once: true,
     about: stored_english::ABOUT_CITIES,
 };
-/// The script of `app=` in a link. It stays so that older links keep working.
+/// The script of a link with `app=`. The page only reads such links.
 const NAMES: Script = Script {
     key: "name",
     values: ["Ann", "Bo", "Eve", "Kim", "Lee"],
@@ -116,7 +116,7 @@ pub(super) fn run_name(run: &ActiveRun) -> String {
     if is_changed { tr!("{name}, changed") } else { name }
 }
 
-/// Returns the speed at which the scenario opens. Older links have it with a faster network.
+/// Returns the speed at which the scenario opens. A link may have it with a faster network.
 pub(super) fn speed(scenario: &Scenario) -> f64 {
     let (least, most) = scenario.setup.network.latency;
     (least + most).as_millis_f64() / 2.0 / FLIGHT_MS

@@ -41,15 +41,15 @@ fn a_stored_answer_does_not_depend_on_its_words() {
     assert_eq!((&stored["answer"], &stored["missed"]), (&json!([{"choice": 0}]), &json!(true)));
 
     let translated = json!({"answer": stored["answer"], "said": "是", "missed": true});
-    let released = json!({"said": stored["said"], "missed": true});
-    for progress in [stored, &translated, &released] {
+    let only_words = json!({"said": stored["said"], "missed": true});
+    for progress in [stored, &translated, &only_words] {
         let signs = Vec::from_iter(shown(progress).choices.iter().map(|choice| choice.sign));
         assert_eq!(signs, [ChoiceSign::Mistaken, ChoiceSign::Right], "{progress}");
     }
 }
 
 #[test]
-fn a_released_answer_is_found_after_its_choice_got_other_words() {
+fn a_stored_answer_is_found_after_its_choice_got_other_words() {
     let mut session = session();
     let answer = json!({"said": "No, its requests keep their timers from ending.", "missed": true});
     let file = json!({"mini_raft_progress": 1, "lessons": {"14_questions.stubborn-candidate": answer}});

@@ -1,8 +1,8 @@
 //! What a student does with lessons, tested without a browser.
 
 use mini_raft_core::judge::Standing;
+use mini_raft_core::lesson::Lesson;
 use mini_raft_core::lesson::{Decision, Mark};
-use mini_raft_core::lesson::{Lesson, RightAnswer};
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Action;
 use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions};
@@ -250,7 +250,7 @@ fn a_missed_question_is_on_the_next_sheet_again_and_the_progress_has_all_answers
     assert_eq!(other.course.merge_file(&saved), Some(Ok(())));
     assert_eq!(other.course.syllabus.questions(1).len(), count + 1);
     let old = r#"{"mini_raft_progress":1,"lessons":{"01_first_leader":{"at":2,"said":"node-1","seen":true,"solved":[0]}}}"#;
-    assert_eq!(other.course.merge_file(old), Some(Ok(())), "the file of an earlier version");
+    assert_eq!(other.course.merge_file(old), Some(Ok(())), "a file without the optional fields");
     assert_eq!(other.course.syllabus.progress_in("01_first_leader").solved, [0]);
 }
 
@@ -446,9 +446,12 @@ fn the_answers_of_a_teachers_lesson_are_about_what_happens_in_it() {
         let form = LessonForm { goal, answer: named(&material.answers, question), ..LessonForm::sample() };
         Lesson::from_json(&lesson_draft(session.run(), &form).0).expect("a lesson").answer()
     };
-    assert_eq!(right("yes or no: whether the goal of the task is reached"), Some(RightAnswer::Choice(0)));
+    assert_eq!(
+        right("yes or no: whether the goal of the task is reached"),
+        Some(vec![AnswerPart::Choice(0)])
+    );
     let second = session.world().leader().expect("a leader");
-    assert_eq!(right("the servers that become the leader"), Some(RightAnswer::Nodes(vec![second])));
+    assert_eq!(right("the servers that become the leader"), Some(AnswerPart::nodes(vec![second])));
 }
 
 /// A lesson judges its run itself, so a broken property stops no skip in it.

@@ -26,15 +26,15 @@ fn card(session: &PageSession) -> LessonView {
 
 #[test]
 fn only_a_lesson_of_the_course_is_translated() {
-    let (file, lesson) = (library()[0].json, library()[0].lesson());
-    translate(&[(&lesson.title, "标题"), (&lesson.cards[0].say, "**第一页**")]);
+    let (file, lesson) = (library()[1].json, library()[1].lesson());
+    translate(&[(&lesson.title, "标题"), (&lesson.card_pages[0].say, "**第一页**")]);
     let mut session = session();
     session.update(CourseMsg::Open(Unit::Lesson(1)));
     assert_eq!([card(&session).title, card(&session).say], ["标题", "**第一页**"]);
     assert_eq!(session.run().scenario.name, lesson.title);
 
     session.update(Msg::OpenFile { name: "lesson.json".to_owned(), text: file.to_owned() });
-    assert_eq!([card(&session).title, card(&session).say], [&*lesson.title, &*lesson.cards[0].say]);
+    assert_eq!([card(&session).title, card(&session).say], [&*lesson.title, &*lesson.card_pages[0].say]);
 }
 
 #[test]

@@ -46,7 +46,7 @@ fn a_link_from_a_changed_answer_keeps_its_sites() {
     let goal = r#"{ "leader": true }"#.to_owned();
     let (text, _) = lesson_draft(session.run(), &LessonForm { goal, ..LessonForm::sample() });
     let lesson = Lesson::from_json(&text).expect("it has no mistakes");
-    assert_eq!(lesson.guide.sites, sites);
+    assert_eq!(lesson.start.sites, sites);
 
     let damaged = at_link(&link.replace("sites=1.", "sites=1.A"));
     assert!(damaged.notice().title.contains("sites: "), "{:?}", damaged.notice());

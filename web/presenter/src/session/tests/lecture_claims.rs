@@ -15,7 +15,7 @@ use crate::test_support::random_runs::lectures::{typed, with_learner};
 
 const ADD: ByHandMsg = ByHandMsg::Make(Move::Append { leader: NodeId(0), op: None });
 
-/// Returns a lecture in which S1 leads, and knows that all logs match. Released lectures have a `max_inflight` of 1.
+/// Returns a lecture in which S1 leads, and knows that all logs match. A stored lecture may have a `max_inflight` of 1.
 fn in_step(max_inflight: Option<u32>) -> PageSession {
     let mut scenario = opened(ByHandMsg::Begin).run().scenario.clone();
     scenario.setup.config.max_inflight = max_inflight.unwrap_or(scenario.setup.config.max_inflight);
@@ -44,7 +44,7 @@ fn a_heartbeat_sends_the_entry_at_next_index_also_after_a_loss() {
 }
 
 #[test]
-fn a_released_lecture_sends_ahead_and_shows_that() {
+fn a_stored_lecture_sends_ahead_and_shows_that() {
     let mut session = in_step(Some(1));
     after(&mut session, ADD);
     choose(&mut session, 1, "Heartbeat");

@@ -108,7 +108,7 @@ fn the_note_explains_the_picture_of_a_reason_beside_a_teachers_card() {
 
 #[test]
 fn no_screen_of_the_course_but_a_task_has_a_second_voice() {
-    for lesson in 0..=mini_raft_course::lesson::library().len() {
+    for lesson in 0..mini_raft_course::lesson::library().len() {
         let mut session = opened(&format!("#lesson={lesson}"));
         let pages = session.course.open().expect("it is open").attempt.pages.clone();
         for (position, page) in pages.into_iter().enumerate() {

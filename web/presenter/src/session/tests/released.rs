@@ -2,7 +2,7 @@
 //! browser's storage.
 
 use mini_raft_core::judge::Standing;
-use mini_raft_core::lesson::{Lesson, RightAnswer};
+use mini_raft_core::lesson::Lesson;
 use mini_raft_core::scenario::{Scenario, builtin};
 use mini_raft_core::time::Micros;
 use mini_raft_course::parts::{Part, Parts};
@@ -222,10 +222,10 @@ fn the_file_of_a_teachers_lesson_opens_with_all_its_parts_and_can_be_solved() {
     let read = lesson(&opened);
     assert_eq!((&*read.title, &*read.idea), ("领导者崩溃之后会发生什么", "A crash leads to an election."));
     assert_eq!((read.start.at, read.until), (Micros::from_millis(999), Micros::from_millis(2_500)));
-    assert_eq!((read.cards.len(), read.steps.len(), read.tasks.len()), (2, 2, 1));
+    assert_eq!((read.card_count(), read.steps.len(), read.tasks.len()), (2, 2, 1));
     assert_eq!(
         (&*read.prediction.ask, read.answer()),
-        ("Will another server lead?", Some(RightAnswer::Choice(0)))
+        ("Will another server lead?", Some(vec![mini_raft_course::answer::AnswerPart::Choice(0)]))
     );
     assert_eq!(read.tasks[0].hints, ["Click node-3."]);
     let of_laboratory = Parts::of(&[Part::Laboratory, Part::TimerSettings]);

@@ -1,6 +1,7 @@
 //! A teacher makes lessons of the paper's figures, and a student answers them in another browser.
 
-use mini_raft_core::lesson::{Lesson, Question, RightAnswer};
+use mini_raft_core::lesson::{Lesson, Question};
+use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::parts::Part;
 use mini_raft_course::what_if::repair::Back;
@@ -83,7 +84,7 @@ fn a_step_at_the_moment_of_the_question_comes_after_it() {
     let mut lesson = Lesson::from_json(&file).expect("a lesson");
     (lesson.steps[0].at, lesson.steps[0].command) =
         (lesson.start.at, Command::Crash { node: NodeId(0).into() });
-    assert_eq!(lesson.answer(), Some(RightAnswer::Nodes([0, 1, 2].map(NodeId).to_vec())));
+    assert_eq!(lesson.answer(), Some(AnswerPart::nodes([0, 1, 2].map(NodeId).to_vec())));
 }
 
 #[test]
@@ -91,8 +92,8 @@ fn a_node_could_win_although_the_step_of_the_lesson_elects_another() {
     let teacher = teacher("#logs=2,3/2/2", 0);
     let (file, _) = lesson_draft(teacher.run(), &form(&teacher, "yes or no"));
     let mut lesson = Lesson::from_json(&file).expect("a lesson");
-    lesson.prediction.answer = Question::CouldWin(lesson.steps[0].at);
-    assert_eq!(lesson.answer(), Some(RightAnswer::Nodes([0, 1, 2].map(NodeId).to_vec())));
+    lesson.prediction.answer = Question::CouldWin { at: lesson.steps[0].at, all_back: false };
+    assert_eq!(lesson.answer(), Some(AnswerPart::nodes([0, 1, 2].map(NodeId).to_vec())));
 }
 
 #[test]

@@ -1,14 +1,15 @@
 //! From the JSON of the cards to their pages.
 
 use mini_raft_protocol::Index;
+use mini_raft_sim::scenario::fields::{Field, Object};
 use mini_raft_sim::scenario::limits::LABEL_CHARS;
-use mini_raft_sim::scenario_reader::{Bounds, Field, Object, condition, steps};
+use mini_raft_sim::scenario::{Bounds, condition, steps};
 
-use super::guide::{About, CardPage, Guide, Introduced, Scene, Select};
 use super::read::{bounds, node, sentence, start};
+use super::{About, CardPage, Introduced, Scene, Select};
+use crate::glossary;
 use crate::parts::{Part, Parts};
 use crate::reason::Reason;
-use crate::{glossary, sites};
 
 /// The most `cards` of a lesson.
 const CARDS: usize = 12;
@@ -19,17 +20,15 @@ const NAMES: usize = 32;
 /// The longest `button`, in characters.
 const BUTTON_CHARS: usize = 120;
 
-/// Reads `cards`, `hides` and `sites` of a lesson. The tasks are left empty.
-pub(super) fn guide(lesson: &Object<'_>, bounds: &Bounds) -> Guide {
-    let mut guide = Guide::default();
+/// Reads `cards` of a lesson. Returns the pages of all cards, and the runs that some of them begin.
+pub(super) fn cards(lesson: &Object<'_>, bounds: &Bounds) -> (Vec<CardPage>, Vec<Scene>) {
+    let mut pages = Vec::new();
+    let mut scenes = Vec::new();
     let cards = lesson.required("cards").one_or_more(CARDS, Field::object).unwrap_or_default();
     for (position, object) in cards.iter().enumerate() {
-        let pages = card(object, bounds, &mut guide.scenes).unwrap_or_default();
-        guide.cards.extend(pages.into_iter().map(|page| CardPage { card: position, ..page }));
+        pages.extend(card(object, position, bounds, &mut scenes).unwrap_or_default());
     }
-    guide.hides = hidden(lesson);
-    guide.sites = sites::read(lesson, bounds.nodes);
-    guide
+    (pages, scenes)
 }
 
 /// Reads `hides` of a lesson, a sheet or a question.
@@ -67,18 +66,23 @@ pub(super) fn flag(field: &Field<'_>) -> bool {
 
 /// Reads the pages of a card. A page may begin a run of its own, which lasts for the rest of the card, or until a
 /// page returns to the lesson's run.
-fn card(object: &Object<'_>, lesson: &Bounds, scenes: &mut Vec<Scene>) -> Option<Vec<CardPage>> {
+fn card(
+    object: &Object<'_>,
+    position: usize,
+    lesson: &Bounds,
+    scenes: &mut Vec<Scene>,
+) -> Option<Vec<CardPage>> {
     let mut run = PageRun::of_lesson(lesson);
     if object.given("scenario").is_some() {
         run = add_scene(object, scenes)?;
     }
-    let mut pages = vec![page(object, &run)];
+    let mut pages = vec![page(object, position, &run)];
     for further in object.optional("then").one_or_more(FURTHER_PAGES, Field::object).unwrap_or_default() {
         if let Some(scenario) = further.given("scenario") {
             let returns = scenario.value.as_str() == Some("lesson");
             run = if returns { PageRun::of_lesson(lesson) } else { add_scene(&further, scenes)? };
         }
-        pages.push(page(&further, &run));
+        pages.push(page(&further, position, &run));
         further.refuse_others();
     }
     object.refuse_others();
@@ -102,17 +106,12 @@ impl PageRun {
 fn add_scene(page: &Object<'_>, scenes: &mut Vec<Scene>) -> Option<PageRun> {
     let start = start(page)?;
     let bounds = bounds(&start, page);
-    scenes.push(Scene {
-        start,
-        steps: steps(&page.optional("steps"), &bounds),
-        until: bounds.until,
-        sites: sites::read(page, bounds.nodes),
-    });
+    scenes.push(Scene { start, steps: steps(&page.optional("steps"), &bounds), until: bounds.until });
     Some(PageRun { scene: Some(scenes.len() - 1), bounds })
 }
 
-/// Reads a page. The position of its card is filled in later.
-fn page(object: &Object<'_>, run: &PageRun) -> Option<CardPage> {
+/// Reads a page of the card at this position.
+fn page(object: &Object<'_>, card: usize, run: &PageRun) -> Option<CardPage> {
     let bounds = &run.bounds;
     let say = sentence(&object.required("say"));
     let when = condition(&object.optional("when"), bounds);
@@ -126,7 +125,7 @@ fn page(object: &Object<'_>, run: &PageRun) -> Option<CardPage> {
     let shows = Reason::read(object);
     let reveals = flag(&object.optional("reveals"));
     Some(CardPage {
-        card: 0,
+        card,
         scene: run.scene,
         say: say?,
         about,
