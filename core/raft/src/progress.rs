@@ -207,8 +207,7 @@ mod tests {
         assert_eq!(progress.next_index, Index(6), "probing never goes back behind what matches");
     }
 
-    /// Regression: the leader believed an answer that proved nothing about the end of the log, and the follower waited
-    /// forever.
+    /// An answer that proves nothing about the end of the log must not count, or the follower waits forever.
     #[test]
     fn a_probe_ends_where_the_logs_are_known_to_match() {
         let mut progress = Progress::new(Index(9), Micros::ZERO, 0);

@@ -4,8 +4,7 @@ use crate::time::Micros;
 use crate::*;
 
 /// Thesis 4.2.1: a distant newcomer always lacks the last entries while clients write. It has caught up when it gets,
-/// in less than an election timeout, the entries that the log had at the start of that time. Regression: a newcomer
-/// farther away than the majority was never let in.
+/// in less than an election timeout, the entries that the log had at the start of that time.
 #[test]
 fn member_distant_newcomer_is_let_in_while_clients_write() {
     assert_eq!(voters_with_a_newcomer_at(Micros::from_millis(50)), [0, 1, 2, 3]);
@@ -69,9 +68,8 @@ fn member_slow_newcomer_has_a_deadline() {
     assert_eq!(cluster.node(0).deadline(), give_up_at);
 }
 
-/// A change in the log is not given up, however long it takes to commit. So the leader drops its deadline:
-/// that deadline would soon be in the past. Regression: the leader kept one, and simulated time stood still.
-/// `mini-raft check --random` finds this with seed 741.
+/// A change in the log is not given up, however long it takes to commit. So the leader drops its deadline: that
+/// deadline would soon be in the past.
 #[test]
 fn member_change_in_the_log_is_not_given_up() {
     let mut cluster = Cluster::with(3, |config| config.check_quorum = false, []);

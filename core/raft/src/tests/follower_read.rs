@@ -4,8 +4,8 @@ use super::cluster::Cluster;
 use crate::time::Micros;
 use crate::*;
 
-/// A follower refuses a read after a while if its request to the leader was lost, or if there is no leader. Regression:
-/// a follower that began to campaign dropped its reads without an answer.
+/// A follower refuses a read after a while if its request to the leader was lost, or if there is no leader. It also
+/// refuses its reads when it begins to campaign.
 #[test]
 fn read_index_on_follower_is_given_up() {
     let mut cluster = Cluster::new(3);
@@ -41,8 +41,7 @@ fn read_index_on_follower_that_campaigns_is_refused() {
     );
 }
 
-/// A reply from before a restart matches no request after it, though the driver's read ids start again. Regression:
-/// such a reply was taken for a new one.
+/// A reply from before a restart matches no request after it, though the driver's read ids start again.
 #[test]
 fn read_index_on_follower_ignores_an_answer_from_before_its_restart() {
     let mut cluster = Cluster::new(3);

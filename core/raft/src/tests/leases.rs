@@ -69,8 +69,6 @@ fn read_lease_is_off_by_default() {
 }
 
 /// Thesis 6.4.1: a voter keeps its promise to a leader with a lease when it restarts and when its term grows.
-/// Regression: it voted while the leader relied on its lease, so a read could miss a write. 5,000 random runs do not
-/// find this.
 #[test]
 fn a_voter_keeps_the_lease_over_a_restart_and_a_higher_term() {
     for restart in [true, false] {
@@ -99,8 +97,7 @@ fn a_voter_keeps_the_lease_over_a_restart_and_a_higher_term() {
 }
 
 /// Figure 2, "updated on stable storage before responding": a voter does not answer a leader before the term is on its
-/// disk. Otherwise, the leader could rely on a promise that the voter forgets in a crash. Regression: a read could miss
-/// a write of another leader.
+/// disk. Otherwise, the leader could rely on a promise that the voter forgets in a crash.
 #[test]
 fn a_voter_grants_no_lease_before_its_term_is_on_disk() {
     let mut cluster = Cluster::with(3, with_leases, []);

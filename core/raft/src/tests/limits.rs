@@ -176,8 +176,7 @@ fn chunked_with(config: fn(&mut Config)) -> Cluster {
 }
 
 /// A follower ignores a snapshot that no correct leader can have: with an index that leaves none for later entries, or
-/// with a later term than the leader's. Regression: such a snapshot put a log ahead of its term, or left no index for
-/// entries.
+/// with a later term than the leader's.
 #[test]
 fn snapshot_malformed_is_ignored() {
     for last_included in [EntryId::new(1, u64::MAX), EntryId::new(7, 9)] {
@@ -202,7 +201,6 @@ fn snapshot_malformed_is_ignored() {
 }
 
 /// The servers can still elect a leader after forged messages, whatever their terms and receivers.
-/// Regression: a message with the greatest term ended elections forever.
 #[test]
 fn a_forged_term_does_not_end_elections() {
     let forged = |cluster: &mut Cluster, to: u32, term: u64| {

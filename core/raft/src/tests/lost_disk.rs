@@ -101,8 +101,7 @@ fn persist_lost_disk_is_filled_again() {
 }
 
 /// A server tells its leader of its admission only once that is on stable storage. If it told the leader earlier and
-/// then forgot the admission in a crash, the leader would take all its later replies for outdated. Regression: the
-/// server was ignored for the rest of the term.
+/// then forgot the admission in a crash, the leader would take all its later replies for outdated.
 #[test]
 fn a_wiped_server_reports_its_admission_only_when_that_is_durable() {
     let mut cluster = filled_again();
@@ -126,8 +125,7 @@ fn a_wiped_server_reports_its_admission_only_when_that_is_durable() {
 }
 
 /// An admission from before the loss returns with the log, but has no effect. Otherwise, the server could vote for a
-/// log without entries that it had acknowledged. Regression: a committed entry was lost. `mini-raft check --random`
-/// finds this with seed 1365.
+/// log without entries that it had acknowledged.
 #[test]
 fn persist_lost_disk_believes_no_old_admission() {
     let mut cluster = Cluster::new(3);
@@ -197,7 +195,7 @@ fn persist_lost_disk_can_rejoin_a_cluster_of_two() {
 }
 
 /// If a learner loses its disk just before it becomes a voter, the leader first asks it once more, and admits it.
-/// Otherwise, it would be a voter that may not vote. Regression: a majority waited for its vote, and nobody could lead.
+/// Otherwise, it would be a voter that may not vote.
 #[test]
 fn persist_lost_disk_of_a_learner_is_noticed_before_it_votes() {
     let mut cluster = Cluster::new(2);
@@ -213,8 +211,7 @@ fn persist_lost_disk_of_a_learner_is_noticed_before_it_votes() {
 }
 
 /// A leader may crash at any point while it admits a server. It can still be elected afterwards, because the server is
-/// admitted before a majority needs its vote. Regression: a majority waited for a vote that this server could not give
-/// yet, and nobody could lead.
+/// admitted before a majority needs its vote.
 #[test]
 fn persist_lost_disk_never_leaves_a_cluster_without_a_majority() {
     for step in 0..12 {
@@ -299,8 +296,8 @@ fn persist_lost_disk_twice_is_filled_twice() {
     }
 }
 
-/// A leader repeats its request to a follower that refuses acknowledged entries only with the heartbeats. Regression:
-/// leader and follower exchanged messages without a pause.
+/// A leader repeats its request to a follower that refuses acknowledged entries only with the heartbeats. Otherwise,
+/// the two would exchange messages without a pause.
 #[test]
 fn a_wiped_server_causes_no_flood_of_messages() {
     let mut cluster = Cluster::without(3, Rule::ForgetfulNotCounted);

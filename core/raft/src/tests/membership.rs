@@ -117,8 +117,7 @@ fn joint_on(reached: &[u32]) -> Cluster {
 }
 
 /// Thesis 4.2.2: a server may campaign while only its own log has the entry that removes it. Nobody else can be elected
-/// then, because the others need its vote and their logs are older. Regression: it did not campaign, so nobody could
-/// lead.
+/// then, because the others need its vote and their logs are older.
 #[test]
 fn member_leaving_campaigns_until_committed() {
     let mut cluster = Cluster::new(2);

@@ -104,8 +104,7 @@ fn malformed_appends_are_ignored() {
 }
 
 /// Messages that confirm reads do not reveal lost entries. So heartbeats, which do, still go out during a steady stream
-/// of reads. Regression: such messages delayed the heartbeat, and the follower stayed behind forever.
-/// The scenario that `swarm::draw` gives for seed 906 shows this.
+/// of reads.
 #[test]
 fn replicate_lost_append_recovered_under_a_stream_of_reads() {
     let mut cluster = Cluster::with(3, |config| config.max_inflight = 1, []);
@@ -121,8 +120,7 @@ fn replicate_lost_append_recovered_under_a_stream_of_reads() {
     assert_eq!(cluster.commands(2), ["lost"]);
 }
 
-/// If lost entries are compacted meanwhile, the follower gets the snapshot, even though the window is full. Regression:
-/// a refusal at the end of a snapshot was taken for an old one, and the follower stayed behind forever.
+/// If lost entries are compacted meanwhile, the follower gets the snapshot, even though the window is full.
 #[test]
 fn replicate_lost_append_that_is_compacted_since() {
     let mut cluster = Cluster::with(3, |config| config.max_inflight = 1, []);

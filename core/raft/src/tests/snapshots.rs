@@ -38,7 +38,7 @@ fn test_snapshot_creation() {
 }
 
 /// §7: a follower that was cut off with a full window also gets the snapshot, if the entries that it needs next are
-/// compacted. Regression: it never caught up.
+/// compacted.
 #[test]
 fn snapshot_to_follower_with_full_window() {
     let mut cluster = Cluster::with(3, |config| (config.max_inflight, config.check_quorum) = (2, false), []);
@@ -218,7 +218,7 @@ fn snapshot_of_an_old_term_tells_its_sender_the_current_one() {
 }
 
 /// Figure 2: a follower does not install a snapshot that is not newer, and acknowledges it once its term is on stable
-/// storage. Regression: the acknowledgement left before the term was on disk.
+/// storage.
 #[test]
 fn snapshot_that_is_not_newer_is_acknowledged_when_the_term_is_durable() {
     let mut cluster = Cluster::new(3);
@@ -300,9 +300,8 @@ fn snapshot_to_lagging_follower_while_nothing_follows_it() {
     assert_eq!(cluster.commands(2), ["b"], "until somebody asks for something");
 }
 
-/// §7: the leader keeps its log for a follower that is catching up, but not for one that does not answer. Regression: a
-/// leader compacted its log as fast as it sent snapshots, so a follower got one snapshot after the other and never an
-/// entry. 5,000 random runs do not find this.
+/// §7: the leader keeps its log for a follower that is catching up, but not for one that does not answer. If it
+/// compacted as fast as it sends snapshots, the follower would get one snapshot after the other, and never an entry.
 #[test]
 fn snapshot_waits_for_a_follower_that_needs_the_log() {
     let mut cluster = behind_a_snapshot(Cluster::with(3, |config| config.check_quorum = false, []));
@@ -322,7 +321,7 @@ fn snapshot_waits_for_a_follower_that_needs_the_log() {
 }
 
 /// A distant follower needs a snapshot of a hundred chunks, and clients write three commands in each round trip. One
-/// snapshot is enough. Regression: the follower got one snapshot after the other.
+/// snapshot is enough.
 #[test]
 fn snapshot_of_many_parts_ends_while_clients_write() {
     let mut cluster = Cluster::with(3, |config| config.snapshot_chunk_bytes = 1, []);
@@ -360,7 +359,7 @@ fn snapshot_of_many_parts_ends_while_clients_write() {
 }
 
 /// A slow link loses nothing, but needs twice the minimum election timeout for one chunk. Repeated chunks delay later
-/// messages there, so their number must not grow. Regression: the link filled with copies of one chunk.
+/// messages there, so their number must not grow.
 #[test]
 fn a_leader_does_not_flood_a_slow_link_with_snapshot_chunks() {
     let mut cluster = behind_a_snapshot(Cluster::with(3, |config| config.snapshot_chunk_bytes = 1, []));

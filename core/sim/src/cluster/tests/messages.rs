@@ -275,7 +275,7 @@ fn a_command_can_duplicate_a_message() {
 }
 
 /// The number of messages under way is bounded, however slow the network is: a full link drops further messages at
-/// once. Regression: a scenario within its limits filled the memory with messages.
+/// once.
 #[test]
 fn a_full_link_drops_new_messages() {
     let mut lab = Lab::with(3, |setup| {
