@@ -86,8 +86,47 @@
 //! ```
 //!
 //! `examples/counter` in the repository adds threads, files, restarts, snapshots and reads.
-//! [`sim::World`] is such a driver with a network, disks and clocks that can fail, [`run::Run`] adds the checks, and
-//! [`play::play`] runs a [`scenario`].
+//!
+//! # Simulating a cluster
+//!
+//! [`sim::World`] is such a driver with a network, disks and clocks that can fail, and [`run::Run`] adds the checks. In
+//! this example, the leader crashes, and another server takes over:
+//!
+//! ```
+//! use mini_raft_core::run::Run;
+//! use mini_raft_core::sim::{Command, Setup, Target, World};
+//! use mini_raft_core::time::Micros;
+//!
+//! let setup = Setup { nodes: 3, seed: 7, ..Setup::default() };
+//! let mut events = Vec::new();
+//! let mut run = Run::new(setup, Vec::new(), &mut events);
+//! run.run_until(Micros::from_millis(1_000), &mut events);
+//! let first_leader = run.world().leader();
+//!
+//! run.command(Command::Crash { node: Target::Leader }, &mut events).expect("there is a leader");
+//! run.run_until(Micros::from_millis(3_000), &mut events);
+//! let world: &World = run.world();
+//! assert!(world.leader().is_some() && world.leader() != first_leader);
+//! assert!(run.checks().violations().is_empty());
+//! ```
+//!
+//! [`play::play`] runs a [`scenario`], and checks what it expects:
+//!
+//! ```
+//! use mini_raft_core::play::play;
+//! use mini_raft_core::scenario::Scenario;
+//!
+//! let file = r#"{
+//!     "version": 1,
+//!     "nodes": 3,
+//!     "steps": [{ "at_ms": 1000, "do": "crash", "node": "leader" }],
+//!     "until_ms": 3000,
+//!     "expect": [{ "leader": true }]
+//! }"#;
+//! let scenario = Scenario::from_json(file).expect("it has no mistakes");
+//! let report = play(&scenario, |_event| {});
+//! assert!(report.ok(), "{}", report.failures().join("\n"));
+//! ```
 //!
 //! # Compatibility
 //!
