@@ -1,6 +1,6 @@
 //! The parts of the page that a lesson introduces one by one: panels, marks and actions.
 
-use mini_raft_sim::scenario_reader::Action;
+use mini_raft_sim::scenario::Action;
 
 /// A panel, a mark or an action of the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,6 +1,6 @@
 //! The reasons of Raft that the page can draw. A lesson or a common question chooses one with its field `shows`.
 
-use mini_raft_sim::scenario_reader::Object;
+use mini_raft_sim::scenario::fields::Object;
 use serde::{Deserialize, Deserializer, de};
 
 /// A picture of why something happens. It names no servers: the page finds them in the run.

@@ -2,7 +2,7 @@
 
 use mini_raft_protocol::NodeId;
 use mini_raft_sim::scenario::Mistakes;
-use mini_raft_sim::scenario_reader::{self, Field, Object};
+use mini_raft_sim::scenario::fields::{self, Field, Object};
 use serde_json::{Value, json};
 
 /// The most `sites` of a run.
@@ -35,7 +35,7 @@ pub fn to_json(sites: &[Site]) -> Value {
 /// Returns the mistakes if it is not a list of sites, or if a node is not in exactly one of them.
 pub fn from_json(sites: &Value, nodes: u32) -> Result<Vec<Site>, Mistakes> {
     let file = json!({ "version": 1, "nodes": nodes, "sites": sites });
-    scenario_reader::file(&file, 1, |object| {
+    fields::file(&file, 1, |object| {
         let nodes = object.required("nodes").value.as_u64()?;
         Some(read(object, nodes as u32))
     })

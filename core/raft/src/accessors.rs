@@ -29,11 +29,6 @@ impl<R: Rules> Node<R> {
         &self.config
     }
 
-    /// Turns the recording of facts on or off: see [`Config::facts`].
-    pub fn record_facts(&mut self, wanted: bool) {
-        self.config.facts = wanted;
-    }
-
     /// Sets the seed for later election timeouts, without changing the running one. Only simulators use this.
     pub fn reseed(&mut self, seed: u64) {
         self.timeouts = Rng::new(seed);
@@ -70,7 +65,6 @@ impl<R: Rules> Node<R> {
     }
 
     /// Shares the memory of entries that this server's log has in common with `other`.
-    #[doc(hidden)] // Only for the disks of the simulator, so not promised.
     pub fn share_log_with(&mut self, other: &Log) {
         self.log.share_with(other);
     }

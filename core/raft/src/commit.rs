@@ -130,7 +130,6 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns the number of voters by which a commit may miss a majority: 0, unless a rule is left out.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn commit_slack(&self) -> usize {
         self.quorum_slack(Rule::CommitMajority) + usize::from(self.broken_counts_removed_leader())
     }

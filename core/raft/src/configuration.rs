@@ -148,7 +148,6 @@ impl Configuration {
     }
 
     /// Returns `true` if these votes win an election under these rules.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn elects(&self, rules: &impl Rules, votes: impl FnMut(NodeId) -> bool) -> bool {
         let short = usize::from(!rules.keeps(Rule::ElectionMajority));
         self.counted(rules).decides(short, votes)
@@ -192,7 +191,7 @@ impl Configuration {
 
     /// Returns this configuration after a change. Returns `None` if no voter would be left, nothing would change, or
     /// the change names a server twice.
-    pub fn changed_by(&self, change: &MembershipChange) -> Option<Configuration> {
+    pub(crate) fn changed_by(&self, change: &MembershipChange) -> Option<Configuration> {
         let named = sorted(change.add.iter().chain(&change.remove).chain(&change.learners).copied());
         let names_a_server_twice =
             named.len() < change.add.len() + change.remove.len() + change.learners.len();
@@ -212,7 +211,7 @@ impl Configuration {
     }
 
     /// Returns the joint configuration between this one and `target` (§6).
-    pub fn joint_with(&self, target: &Configuration) -> Configuration {
+    pub(crate) fn joint_with(&self, target: &Configuration) -> Configuration {
         Configuration { outgoing: self.voters.clone(), ..target.clone() }
     }
 
@@ -234,7 +233,7 @@ impl Configuration {
     }
 
     /// Returns this configuration with additional learners.
-    pub fn with_learners(&self, more: impl IntoIterator<Item = NodeId>) -> Configuration {
+    pub(crate) fn with_learners(&self, more: impl IntoIterator<Item = NodeId>) -> Configuration {
         Configuration { learners: sorted(self.learners.iter().copied().chain(more)), ..self.clone() }
     }
 }

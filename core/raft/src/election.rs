@@ -181,7 +181,6 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns how many votes this server needs; in a joint configuration, how many of the new voters.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn votes_needed(&self) -> u32 {
         let slack = self.quorum_slack(Rule::ElectionMajority);
         self.quorum_configuration().quorum().saturating_sub(slack).max(1) as u32

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::configuration::MembershipChange;
 use super::entry::{Bytes, Entry, Snapshot};
-use super::fact::Fact;
+use super::fact::{Fact, TransferFailure};
 use super::ids::{EntryId, Incarnation, Index, NodeId, Term};
 use super::message::Message;
 use super::servers::Servers;
@@ -46,7 +46,7 @@ pub enum Input {
         /// The requested change.
         change: MembershipChange,
     },
-    /// A request to hand leadership over to this server (thesis 3.10).
+    /// A request to hand leadership over to this server (thesis 3.10). Each gets one [`Answer::TransferEnded`].
     TransferLeadership(NodeId),
     /// Makes a leader ask every follower for a reply that waits for no disk. A driver passes this if followers are
     /// silent because they are still writing earlier entries.
@@ -92,7 +92,7 @@ pub struct Output {
     pub restore: Option<Arc<Snapshot>>,
     /// The committed entries to apply, in this order. The node already counts them as applied.
     pub apply: Vec<Entry>,
-    /// The answers to proposals and reads, to be handled after `apply`.
+    /// The answers to proposals, reads and transfers, to be handled after `apply`.
     pub answers: Vec<Answer>,
     /// The rules that fired and why, in order; empty unless [`Config::facts`](super::Config::facts) is set.
     pub facts: Vec<Fact>,
@@ -181,7 +181,7 @@ impl Persistent {
     }
 }
 
-/// The outcome of a proposal or a read.
+/// The outcome of a proposal, a read or a transfer of leadership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
     /// The command was applied as this entry. Its result comes from applying the entry in [`Output::apply`].
@@ -218,6 +218,14 @@ pub enum Answer {
         read: ReadId,
         /// The reason, and what the client can do.
         refusal: Refusal,
+    },
+    /// This node no longer tries to hand leadership over.
+    TransferEnded {
+        /// The server from [`Input::TransferLeadership`].
+        to: NodeId,
+        /// Why this node refused or gave up. `None` if it has stopped leading, usually because `to` has begun its
+        /// election. Another server may still win that: [`Node::leader`](super::Node::leader) names the winner later.
+        failure: Option<TransferFailure>,
     },
 }
 

@@ -21,13 +21,11 @@ impl<R: Rules> Node<R> {
     }
 
     /// Votes for nobody at least until this time. The promise may be from before a restart with other settings.
-    #[doc(hidden)] // For the server only; not promised.
     pub fn keep_lease_until(&mut self, until: Micros) {
         self.lease_kept_until = self.lease_kept_until.max(until);
     }
 
     /// Stops relying on leases that began up to `now`, because a follower may keep them for too short a time.
-    #[doc(hidden)] // For the server only; not promised.
     pub fn suspend_lease(&mut self, now: Micros) {
         self.lease_suspended_until = now + self.config.election_timeout_min;
     }
@@ -50,7 +48,6 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns the latest lease of this leader in its local time, even if it has expired.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn lease(&self) -> Option<Range<Micros>> {
         let drift = self.config.lease_reads?;
         // Voters respect a lease only with CheckQuorum.

@@ -148,7 +148,6 @@ impl Log {
     }
 
     /// Appends the entry that follows the last one.
-    #[doc(hidden)] // Only for the disks of the simulator, so not promised.
     pub fn append(&mut self, entry: Entry) {
         assert_eq!(entry.index, self.last.index.next(), "appended entry leaves a gap in the log");
         self.last = entry.id();
@@ -164,7 +163,6 @@ impl Log {
     }
 
     /// Removes this entry and all after it.
-    #[doc(hidden)] // Only for the disks of the simulator, so not promised.
     pub fn truncate_from(&mut self, from: Index) {
         assert!(from > self.base.index, "truncation reaches into the snapshot");
         while self.newest.first().is_some_and(|first| first.index >= from) {
@@ -179,7 +177,6 @@ impl Log {
 
     /// Replaces the entries up to the snapshot's index with the snapshot, and keeps all that follow. This is right only
     /// if the log holds the snapshot's last entry (Figure 13, rule 6). Returns how many entries are left.
-    #[doc(hidden)] // Only for the disks of the simulator, so not promised.
     pub fn compact(&mut self, snapshot: Arc<Snapshot>) -> u64 {
         let covered = snapshot.last_included;
         let is_covered = |entry: &Entry| entry.index <= covered.index;
@@ -204,7 +201,6 @@ impl Log {
     }
 
     /// Shares the memory of all chunks that are the same in both logs.
-    #[doc(hidden)] // Only for the disks of the simulator, so not promised.
     pub fn share_with(&mut self, other: &Log) {
         if self.snapshot == other.snapshot {
             self.snapshot.clone_from(&other.snapshot);

@@ -41,7 +41,6 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns the configuration whose majorities decide: the one in use, unless a rule about it is left out.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn quorum_configuration(&self) -> Cow<'_, Configuration> {
         self.configuration().counted(&self.rules)
     }
@@ -51,7 +50,6 @@ impl<R: Rules> Node<R> {
     /// A server that is being removed is a voter until it knows that its removal is committed. Perhaps only this server
     /// has the entry that removes it. Then the others need its vote, but cannot get it because their logs are older
     /// (thesis 4.2.2).
-    #[doc(hidden)] // Only for the explanations of the page, so not promised.
     pub fn may_campaign(&self) -> bool {
         let mut configurations = self.configurations.since(self.commit_index);
         let is_voter = configurations.any(|configuration| configuration.is_voter(self.config.id));

@@ -246,7 +246,6 @@ impl<R: Rules> Node<R> {
     }
 
     /// Returns the round that a majority must answer for the oldest waiting read.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn round_of_read(&self) -> Option<u64> {
         let Role::Leader(leader) = &self.role else { return None };
         leader.reads.waiting.first().map(|read| read.round)
@@ -296,7 +295,7 @@ mod tests {
         assert_eq!(reads.began_at(3), Some(Micros(30)));
     }
 
-    /// Regression: rounds of reads were kept forever, so memory grew.
+    /// Otherwise, memory would grow with every round of reads.
     #[test]
     fn rounds_that_are_answered_are_forgotten() {
         let mut reads = Reads::default();

@@ -1,4 +1,4 @@
-//! Nodes from recordings. Such a node is never driven with [`Node::step`]. Instead, the `told` methods set its state to
+//! Nodes from recordings. Such a node is never driven with [`Node::step`]. Instead, a [`Replay`] sets its state to
 //! what the recording says.
 //!
 //! It answers the same questions as any other node, as far as the recording goes. What is not recorded is unknown:
@@ -56,29 +56,27 @@ impl Sight {
     pub fn last_log(&self) -> EntryId {
         self.entries.last().map_or(self.before, Entry::id)
     }
-}
 
-impl<R: Rules> Node<R> {
-    /// Creates a node from its recorded state, whose entries must have no gaps.
-    pub fn seen(config: Config, rules: R, sight: &Sight) -> Node<R> {
-        let persistent = Persistent { hard_state: sight.hard_state, ..Persistent::default() };
+    /// Creates a node in this state. The entries must have no gaps.
+    pub fn to_node<R: Rules>(&self, config: Config, rules: R) -> Node<R> {
+        let persistent = Persistent { hard_state: self.hard_state, ..Persistent::default() };
         let mut node = Node::new(config, rules, persistent, Micros::ZERO, &mut Output::default());
         node.postpone_election(Micros::MAX);
-        node.log = Log::after(sight.before);
-        node.told_appended(&sight.entries);
-        let (index, configuration) = &sight.configuration;
+        node.log = Log::after(self.before);
+        Replay::on(&mut node).append(&self.entries);
+        let (index, configuration) = &self.configuration;
         node.configurations = Configurations::new(*index, configuration.clone());
-        node.commit_index = sight.commit_index;
-        node.last_applied = sight.last_applied;
-        node.durability = Durability::new(sight.durable_index);
-        node.set_role(sight.role, sight.leader);
+        node.commit_index = self.commit_index;
+        node.last_applied = self.last_applied;
+        node.durability = Durability::new(self.durable_index);
+        Replay::on(&mut node).set_role(self.role, self.leader);
         match &mut node.role {
             Role::Candidate(campaign) | Role::PreCandidate(campaign) => {
-                campaign.granted = sight.votes_granted.iter().copied().collect();
+                campaign.granted = self.votes_granted.iter().copied().collect();
             }
             Role::Leader(leader) => {
                 leader.progress = BTreeMap::new();
-                for (follower, progress) in &sight.progress {
+                for (follower, progress) in &self.progress {
                     leader.progress.insert(*follower, progress.clone());
                 }
             }
@@ -86,16 +84,32 @@ impl<R: Rules> Node<R> {
         }
         node
     }
+}
+
+/// Sets the state of a node to what a recording says, without running Raft.
+///
+/// Use it only on a node from [`Sight::to_node`], and never call [`Node::step`] on that node: these changes keep none
+/// of Raft's rules.
+#[derive(Debug)]
+pub struct Replay<'a, R: Rules> {
+    node: &'a mut Node<R>,
+}
+
+impl<'a, R: Rules> Replay<'a, R> {
+    /// Borrows the node that the recording is about.
+    pub fn on(node: &'a mut Node<R>) -> Replay<'a, R> {
+        Replay { node }
+    }
 
     /// Applies a fact that the node recorded.
-    pub fn told(&mut self, fact: &Fact) {
+    pub fn apply(&mut self, fact: &Fact) {
         match fact {
-            Fact::RoleChanged { to, term, why, .. } => self.replay_role(*to, *term, *why),
+            Fact::RoleChanged { to, term, why, .. } => self.change_role(*to, *term, *why),
             Fact::VoteGranted { candidate, pre_vote: false, .. } => {
-                self.hard_state.voted_for = Some(*candidate);
+                self.node.hard_state.voted_for = Some(*candidate);
             }
             Fact::VoteCounted { voter, votes, .. } => {
-                if let Role::Candidate(campaign) | Role::PreCandidate(campaign) = &mut self.role {
+                if let Role::Candidate(campaign) | Role::PreCandidate(campaign) = &mut self.node.role {
                     // A pre-candidate that asks again records no change of role, but counts its votes from 1 again.
                     if *votes == 1 {
                         *campaign = Campaign::default();
@@ -104,41 +118,41 @@ impl<R: Rules> Node<R> {
                 }
             }
             Fact::VoteDenied { voter, .. } => {
-                if let Role::Candidate(campaign) | Role::PreCandidate(campaign) = &mut self.role {
+                if let Role::Candidate(campaign) | Role::PreCandidate(campaign) = &mut self.node.role {
                     campaign.denied.insert(*voter);
                 }
             }
             Fact::AppendAccepted { leader, .. } | Fact::AppendRefused { leader, .. } => {
-                if let Role::Follower(follower) = &mut self.role {
+                if let Role::Follower(follower) = &mut self.node.role {
                     follower.leader = Some(*leader);
                 }
             }
             Fact::NextIndexBacked { follower, to, .. } => {
-                if let Some(progress) = self.progress_mut(*follower) {
+                if let Some(progress) = self.node.progress_mut(*follower) {
                     progress.probe_from(*to);
                 }
             }
             Fact::SnapshotSent { follower, last_included, .. } => {
                 let snapshot = self.placeholder_snapshot(*last_included);
-                if let Some(progress) = self.progress_mut(*follower) {
+                if let Some(progress) = self.node.progress_mut(*follower) {
                     progress.state =
                         ProgressState::Snapshot { snapshot, offset: 0, sent_at: Micros::ZERO, next_round: 0 };
                 }
             }
             Fact::ConfigurationInUse { index, configuration } => {
-                self.configurations = Configurations::new(*index, configuration.clone());
-                self.configuration_changed(&mut Output::default());
+                self.node.configurations = Configurations::new(*index, configuration.clone());
+                self.node.configuration_changed(&mut Output::default());
             }
-            Fact::AdmittedAnew { .. } => self.hard_state.forgetful = None,
-            Fact::TransferStarted { to } => self.replay_transfer(Some(*to)),
-            Fact::TransferAborted { .. } => self.replay_transfer(None),
+            Fact::AdmittedAnew { .. } => self.node.hard_state.forgetful = None,
+            Fact::TransferStarted { to } => self.set_transfer(Some(*to)),
+            Fact::TransferAborted { .. } => self.set_transfer(None),
             _ => {}
         }
     }
 
     /// Appends entries to the log. Returns `false` and changes nothing if they do not follow the last entry.
-    pub fn told_appended(&mut self, entries: &[Entry]) -> bool {
-        let mut last = self.log.last();
+    pub fn append(&mut self, entries: &[Entry]) -> bool {
+        let mut last = self.node.log.last();
         for entry in entries {
             if entry.index.0 != last.index.0 + 1 || entry.term < last.term {
                 return false;
@@ -146,62 +160,62 @@ impl<R: Rules> Node<R> {
             last = entry.id();
         }
         for entry in entries {
-            self.log.append(entry.clone());
+            self.node.log.append(entry.clone());
         }
         true
     }
 
     /// Truncates the log from `from` on. Returns `false` and changes nothing if the log there is unknown.
-    pub fn told_truncated(&mut self, from: Index) -> bool {
-        let is_known = from >= self.log.first_index();
+    pub fn truncate(&mut self, from: Index) -> bool {
+        let is_known = from >= self.node.log.first_index();
         if is_known {
-            self.log.truncate_from(from);
-            self.told_synced(self.durable_index().min(from.prev()));
+            self.node.log.truncate_from(from);
+            self.set_durable_index(self.node.durable_index().min(from.prev()));
         }
         is_known
     }
 
     /// Sets the last index of the log on stable storage.
-    pub fn told_synced(&mut self, index: Index) {
-        self.durability = Durability::new(index);
+    pub fn set_durable_index(&mut self, index: Index) {
+        self.node.durability = Durability::new(index);
     }
 
     /// Sets the commit index.
-    pub fn told_committed(&mut self, index: Index) {
-        self.commit_index = index;
+    pub fn set_commit_index(&mut self, index: Index) {
+        self.node.commit_index = index;
     }
 
     /// Sets the last applied index.
-    pub fn told_applied(&mut self, index: Index) {
-        self.last_applied = index;
+    pub fn set_last_applied(&mut self, index: Index) {
+        self.node.last_applied = index;
     }
 
     /// Replaces the log up to `last_included` with a snapshot, which the node took itself or got from its leader.
-    pub fn told_snapshot(&mut self, last_included: EntryId) {
+    pub fn compact(&mut self, last_included: EntryId) {
         let snapshot = self.placeholder_snapshot(last_included);
-        if self.log.holds(last_included) {
-            self.log.compact(snapshot);
+        if self.node.log.holds(last_included) {
+            self.node.log.compact(snapshot);
         } else {
-            self.log = Log::new(Some(snapshot), Vec::new());
+            self.node.log = Log::new(Some(snapshot), Vec::new());
         }
-        self.commit_index = self.commit_index.max(last_included.index);
-        self.last_applied = self.last_applied.max(last_included.index);
+        self.node.commit_index = self.node.commit_index.max(last_included.index);
+        self.node.last_applied = self.node.last_applied.max(last_included.index);
     }
 
     /// Records that a follower's log matches up to `match_index`. A match from another term, or after the end of the
     /// log, is ignored.
-    pub fn told_match(&mut self, follower: NodeId, term: Term, match_index: Index) {
-        if term != self.hard_state.current_term || match_index > self.log.last().index {
+    pub fn set_match_index(&mut self, follower: NodeId, term: Term, match_index: Index) {
+        if term != self.node.hard_state.current_term || match_index > self.node.log.last().index {
             return;
         }
-        if let Some(progress) = self.progress_mut(follower) {
+        if let Some(progress) = self.node.progress_mut(follower) {
             progress.advance(match_index);
         }
     }
 
     /// Records that the node sent a message with entries.
-    pub fn told_sent(&mut self, to: NodeId, message: InFlight) {
-        if let Some(progress) = self.progress_mut(to)
+    pub fn note_sent(&mut self, to: NodeId, message: InFlight) {
+        if let Some(progress) = self.node.progress_mut(to)
             && !matches!(progress.state, ProgressState::Snapshot { .. })
         {
             progress.sent_entries(message);
@@ -210,12 +224,12 @@ impl<R: Rules> Node<R> {
 
     /// Applies a recorded change of role, with what it implies: a new term clears the vote, and a candidate votes
     /// for itself.
-    fn replay_role(&mut self, to: RoleName, term: Term, why: RoleReason) {
-        if term > self.hard_state.current_term {
-            self.hard_state = HardState { current_term: term, voted_for: None, ..self.hard_state };
+    fn change_role(&mut self, to: RoleName, term: Term, why: RoleReason) {
+        if term > self.node.hard_state.current_term {
+            self.node.hard_state = HardState { current_term: term, voted_for: None, ..self.node.hard_state };
         }
         if to == RoleName::Candidate {
-            self.hard_state.voted_for = Some(self.config.id);
+            self.node.hard_state.voted_for = Some(self.node.config.id);
         }
         let leader = match why {
             RoleReason::LeaderDiscovered { leader } => Some(leader),
@@ -226,14 +240,14 @@ impl<R: Rules> Node<R> {
 
     /// Gives the node this role with a fresh state, and no timers. `leader` is the one that a follower knows.
     fn set_role(&mut self, role: RoleName, leader: Option<NodeId>) {
-        self.role = match role {
+        self.node.role = match role {
             RoleName::Follower => Role::Follower(Follower { leader, ..Follower::default() }),
             RoleName::PreCandidate => Role::PreCandidate(Campaign::default()),
             RoleName::Candidate => Role::Candidate(Campaign::default()),
             RoleName::Leader => {
-                let last = self.log.last().index;
+                let last = self.node.log.last().index;
                 let mut progress = BTreeMap::new();
-                for other in self.others() {
+                for other in self.node.others() {
                     progress.insert(other, Progress::new(last, Micros::ZERO, 0));
                 }
                 Role::Leader(Box::new(Leader {
@@ -251,8 +265,8 @@ impl<R: Rules> Node<R> {
         };
     }
 
-    fn replay_transfer(&mut self, to: Option<NodeId>) {
-        if let Role::Leader(leader) = &mut self.role {
+    fn set_transfer(&mut self, to: Option<NodeId>) {
+        if let Role::Leader(leader) = &mut self.node.role {
             leader.transfer =
                 to.map(|to| Transfer { to, give_up_at: Micros::MAX, timeout_now_sent_at: None });
         }
@@ -260,7 +274,7 @@ impl<R: Rules> Node<R> {
 
     /// Returns a snapshot whose data is unknown.
     fn placeholder_snapshot(&self, last_included: EntryId) -> Arc<Snapshot> {
-        let configuration = Arc::new(self.configuration().clone());
+        let configuration = Arc::new(self.node.configuration().clone());
         Arc::new(Snapshot { last_included, configuration, data: Arc::from([]) })
     }
 }

@@ -2,7 +2,7 @@
 
 use super::fact::{Fact, TransferFailure};
 use super::ids::NodeId;
-use super::io::Output;
+use super::io::{Answer, Output};
 use super::message::Body;
 use super::node::Node;
 use super::role::{Role, Transfer};
@@ -17,16 +17,16 @@ impl<R: Rules> Node<R> {
         let give_up_at = self.now + self.config.election_timeout_max;
         let id = self.config.id;
         let Some(leader) = self.leader_mut() else {
-            self.note(out, || Fact::TransferAborted { to, why: TransferFailure::NotLeader });
+            self.abort_transfer(to, TransferFailure::NotLeader, out);
             return;
         };
         if to == id || !may_lead {
-            self.note(out, || Fact::TransferAborted { to, why: TransferFailure::BadTarget });
+            self.abort_transfer(to, TransferFailure::BadTarget, out);
             return;
         }
         let before = leader.transfer.replace(Transfer { to, give_up_at, timeout_now_sent_at: None });
         if let Some(before) = before {
-            self.note(out, || Fact::TransferAborted { to: before.to, why: TransferFailure::Superseded });
+            self.abort_transfer(before.to, TransferFailure::Superseded, out);
         }
         self.note(out, || Fact::TransferStarted { to });
         self.check_transfer(out);
@@ -44,7 +44,7 @@ impl<R: Rules> Node<R> {
         };
         if give_up_at <= now {
             leader.transfer = None;
-            self.note(out, || Fact::TransferAborted { to, why: TransferFailure::TookTooLong });
+            self.abort_transfer(to, TransferFailure::TookTooLong, out);
             return;
         }
         let up_to_date = leader.progress.get(&to).is_some_and(|progress| progress.match_index == last);
@@ -54,6 +54,12 @@ impl<R: Rules> Node<R> {
             self.note(out, || Fact::TimeoutNowSent { to });
             self.send(to, Body::TimeoutNow, out);
         }
+    }
+
+    /// Tells the driver why a transfer has failed, or could not begin.
+    fn abort_transfer(&self, to: NodeId, why: TransferFailure, out: &mut Output) {
+        self.note(out, || Fact::TransferAborted { to, why });
+        out.answers.push(Answer::TransferEnded { to, failure: Some(why) });
     }
 
     /// Starts an election because the leader asked for it. A candidate has already started one.

@@ -88,6 +88,9 @@ impl<R: Rules> Node<R> {
         if let Some(change) = leader.change.take() {
             out.answers.push(Answer::ProposalUnknown { proposal: change.proposal });
         }
+        if let Some(transfer) = leader.transfer.take() {
+            out.answers.push(Answer::TransferEnded { to: transfer.to, failure: None });
+        }
         let requesters: Vec<Requester> = leader.reads.drain().collect();
         for requester in requesters {
             self.refuse_read(requester, next_leader, out);

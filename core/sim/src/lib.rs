@@ -27,7 +27,6 @@ pub mod kv;
 pub mod metrics;
 pub mod safe_entries;
 pub mod scenario;
-pub mod scenario_reader;
 pub mod scenario_runner;
 pub mod servers;
 pub mod swarm;

@@ -76,7 +76,6 @@ pub fn from_utf8(bytes: &[u8]) -> Result<&str, String> {
 }
 
 /// The byte order of a text in UTF-16, which Windows PowerShell writes by default.
-#[doc(hidden)] // Only for the programs of this project, so not promised.
 #[derive(Clone, Copy, Debug)]
 pub struct Utf16(fn([u8; 2]) -> u16);
 

@@ -102,7 +102,7 @@ impl Timeline {
     }
 
     /// The same for judges that see everything.
-    pub fn watch_for(&mut self, checks: Vec<Check>) {
+    pub(crate) fn watch_for(&mut self, checks: Vec<Check>) {
         self.watch_from(Micros::ZERO, checks);
     }
 
@@ -258,7 +258,7 @@ impl Timeline {
     ///
     /// # Errors
     /// Returns the reason if the command is impossible. Then nothing changes, and the future stays.
-    pub fn command(&mut self, command: Command, events: &mut Vec<Event>) -> Result<(), String> {
+    pub fn command(&mut self, command: Command, events: &mut Vec<Event>) -> Result<(), CommandError> {
         self.act(&[command], events)
     }
 
@@ -267,17 +267,11 @@ impl Timeline {
     ///
     /// # Errors
     /// Returns the reason if one of the commands is impossible. Then nothing changes, and the future stays.
-    pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), String> {
-        self.try_act(commands, events).map_err(|error| error.to_string())
-    }
-
-    /// Like [`Timeline::act`], but returns the reason as a value.
-    #[doc(hidden)] // For the page only; not promised.
-    pub fn try_act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), CommandError> {
+    pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), CommandError> {
         let mut run = self.present.clone();
         run.forget_later_actions();
         let added = events.len();
-        if let Err(error) = run.try_act(commands, events) {
+        if let Err(error) = run.act(commands, events) {
             events.truncate(added);
             return Err(error);
         }
@@ -289,7 +283,7 @@ impl Timeline {
     }
 
     /// Discards the known future, including what a person did later. The scenario's steps stay.
-    pub fn give_up_future(&mut self) {
+    pub(crate) fn give_up_future(&mut self) {
         self.present.forget_later_actions();
         self.forget_later_moments();
     }
@@ -317,7 +311,8 @@ impl Timeline {
     }
 
     /// The number of checkpoints.
-    pub fn checkpoints(&self) -> usize {
+    #[cfg(test)]
+    fn checkpoints(&self) -> usize {
         self.old.len() + self.recent.len()
     }
 

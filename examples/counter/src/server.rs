@@ -129,6 +129,8 @@ impl Server {
             | Answer::ReadRefused { read: ReadId(id), .. } => {
                 self.clients.remove(&id);
             }
+            // Other answers belong to inputs that this driver does not use.
+            _ => {}
         }
     }
 

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use mini_raft_core::raft::{Breaks, Rule};
 use mini_raft_core::scenario::Scenario;
-use mini_raft_core::swarm::{Exercise, Finding, Wrong, draw_without, examine, minimize};
+use mini_raft_core::swarm::{Finding, draw_without, minimize, unmask};
 use serde_json::{Value, json};
 
 use crate::commands::rules;
@@ -118,7 +118,7 @@ fn find_all(
 fn find(rule: Rule, seeds: u64) -> Option<CaughtMutant> {
     for seed in 0..seeds {
         let scenario = scenario_without(rule, seed);
-        if let Some(finding) = failure_for_lack_of(rule, &scenario) {
+        if let Some(finding) = unmask(rule, &scenario) {
             let smallest = minimize(&scenario, &finding, MINIMIZE_RUNS_MAX).scenario;
             return Some(CaughtMutant {
                 seed,
@@ -132,19 +132,9 @@ fn find(rule: Rule, seeds: u64) -> Option<CaughtMutant> {
 }
 
 /// The scenario that `mini-raft check --random` plays for this seed, without the rule. Its faults are adapted to the
-/// run, so `swarm::unmask`, which plays them as they were drawn, would find other seeds.
+/// run, so the scenario of `draw_without`, which has them as they were drawn, would fail at other seeds.
 fn scenario_without(rule: Rule, seed: u64) -> Scenario {
     Scenario { setup: draw_without(rule, seed).setup, ..random_run::scenario(seed) }
-}
-
-/// Runs the scenario. Returns its finding if that is of the kind that the rule prevents, or a failed assertion.
-fn failure_for_lack_of(rule: Rule, scenario: &Scenario) -> Option<Finding> {
-    let finding = examine(scenario, &mut Exercise::default())?;
-    let counts = match rule.breaks() {
-        Breaks::Safety | Breaks::Client => matches!(finding.wrong, Wrong::Broken(_) | Wrong::Panic),
-        Breaks::Liveness | Breaks::Pace => matches!(finding.wrong, Wrong::Stuck | Wrong::Panic),
-    };
-    counts.then_some(finding)
 }
 
 fn as_json(rules: &[Rule], found: &[Option<CaughtMutant>]) -> String {

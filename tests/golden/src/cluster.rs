@@ -384,6 +384,16 @@ impl Bench {
             Answer::ReadRefused { read: ReadId(read), refusal } => {
                 format!("answers {}: {}", name(*read), notation::refusal(refusal))
             }
+            Answer::TransferEnded { to, failure: Some(why) } => {
+                format!(
+                    "gives up the transfer to {} ({})",
+                    notation::node(*to),
+                    notation::transfer_failure(why)
+                )
+            }
+            Answer::TransferEnded { to, failure: None } => {
+                format!("ends the transfer to {} (no longer leads)", notation::node(*to))
+            }
         }
     }
 

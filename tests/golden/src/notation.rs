@@ -192,7 +192,7 @@ fn vote_refusal(why: &VoteRefusal) -> String {
     }
 }
 
-fn transfer_failure(why: &TransferFailure) -> &'static str {
+pub(super) fn transfer_failure(why: &TransferFailure) -> &'static str {
     match why {
         TransferFailure::NotLeader => "does not lead",
         TransferFailure::BadTarget => "no other voter",
@@ -240,9 +240,6 @@ pub(super) fn fact(fact: &Fact) -> Option<String> {
             format!("uses {} of entry {index}", configuration(it))
         }
         Fact::Halted => "stops for good".to_owned(),
-        Fact::TransferAborted { to, why } => {
-            format!("gives up the transfer to {} ({})", node(*to), transfer_failure(why))
-        }
         // Messages, writes, commits and answers show these.
         _ => return None,
     })

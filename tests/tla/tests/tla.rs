@@ -229,7 +229,7 @@ fn rejected_action(rule: Rule, seed: u64) -> Option<&'static str> {
     if loses_a_disk(&scenario) {
         return None;
     }
-    let finding = swarm::unmask(rule, seed)?;
+    let finding = swarm::unmask(rule, &swarm::draw_without(rule, seed))?;
     scenario.setup.without = vec![rule];
     scenario.end_at(finding.at);
     let behaviour = Behaviour::of(&scenario);

@@ -1,6 +1,6 @@
 //! Searches for counterexamples with random scenarios.
 
-use mini_raft_protocol::{Breaks, Index, Rule};
+use mini_raft_protocol::{Index, Rule};
 use mini_raft_sim::check::Property;
 use mini_raft_sim::scenario::{Check, Expect, Scenario};
 use mini_raft_sim::swarm::{self, Exercise, Finding, Wrong, examine, minimize};
@@ -12,24 +12,13 @@ use super::{Aim, is_visible, stored};
 /// rules prevent.
 pub fn search(rules: &[Rule], aim: Aim, seed: u64) -> Option<(Scenario, Finding)> {
     let mut scenario = random_scenario(rules, aim, seed);
-    scenario.setup.without = rules.to_vec();
-    if rules.contains(&Rule::OneChangeAtATime) && !rules.contains(&Rule::ChangeNeedsMajority) {
-        // This additional safeguard refuses most of the changes that do harm without the rule.
-        scenario.setup.without.push(Rule::ChangeNeedsMajority);
-    }
+    scenario.setup.without = swarm::with_safeguards(rules);
     if aim == Aim::Harm {
         // The run must go on past a violation that nobody sees, until somebody is harmed.
         scenario.expect = vec![Expect { at: None, checks: vec![allow_invisible_violations()] }];
     }
     let finding = examine(&scenario, &mut Exercise::default())?;
-    // The failure must be of the kind that one of the rules prevents. A run that is stuck fits a rule without which
-    // the cluster stops (`Liveness`) or is only slower (`Pace`).
-    let fitting_kinds = match finding.wrong {
-        Wrong::Broken(_) => [Breaks::Safety, Breaks::Client],
-        Wrong::Stuck => [Breaks::Liveness, Breaks::Pace],
-        _ => return None,
-    };
-    let fits_a_rule = rules.iter().any(|rule| fitting_kinds.contains(&rule.breaks()));
+    let fits_a_rule = rules.iter().any(|rule| finding.wrong.fits(*rule));
     fits_a_rule.then_some((scenario, finding))
 }
 

@@ -44,7 +44,7 @@ impl Trial {
         }
         let mut rehearsal = Trial::new(self.run.clone());
         rehearsal.advance(GAP);
-        rehearsal.run.try_act(&commands, &mut rehearsal.events).map_err(Refusal::Impossible)?;
+        rehearsal.run.act(&commands, &mut rehearsal.events).map_err(Refusal::Impossible)?;
         rehearsal.try_command(RESTART_TIMERS);
         let possible_ends = ticks(rehearsal.run.now());
         let steps_before = rehearsal.steps.len();
@@ -81,7 +81,7 @@ impl Trial {
         use MessageKind::{RequestVote, RequestVoteReply};
         let mut rehearsal = self.without_messages();
         rehearsal.advance(GAP);
-        rehearsal.run.try_act(&commands, &mut rehearsal.events).map_err(Refusal::Impossible)?;
+        rehearsal.run.act(&commands, &mut rehearsal.events).map_err(Refusal::Impossible)?;
         let steps_before = rehearsal.steps.len();
         let is_reached = play(&mut rehearsal);
         rehearsal.play(span_max(), &arrives_after_goal, &|_| false);

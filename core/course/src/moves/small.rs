@@ -74,7 +74,7 @@ impl Trial {
 
     /// Gives these commands at one moment, and waits until the world is at rest. After a refusal, nothing has changed.
     pub(super) fn give(&mut self, commands: Vec<Command>) -> Result<(), Refusal> {
-        self.run.clone().try_act(&commands, &mut Vec::new()).map_err(Refusal::Impossible)?;
+        self.run.clone().act(&commands, &mut Vec::new()).map_err(Refusal::Impossible)?;
         self.advance(GAP);
         self.try_all(commands);
         self.advance(next_rest(&self.run) - self.run.now());

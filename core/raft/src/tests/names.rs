@@ -33,18 +33,15 @@ fn names_are_the_same_everywhere() {
     }
 }
 
-/// Recording of facts can be turned on and off, and changes nothing else.
 #[test]
-fn facts_are_switched_on_and_off() {
+fn facts_are_recorded_only_if_the_settings_ask_for_them() {
     let at = crate::time::Micros::from_millis;
-    let config = Config::new(NodeId(0), Configuration::of_size(3));
-    let mut out = Output::default();
-    let mut node = Node::new(config, Paper, Persistent::default(), at(0), &mut out);
-    for (wanted, time) in [(true, 1_000), (false, 2_000)] {
-        node.record_facts(wanted);
-        out.clear();
-        node.step(at(time), Input::TimerCheck, &mut out);
-        assert_eq!(!out.facts.is_empty(), wanted);
+    for facts in [true, false] {
+        let config = Config { facts, ..Config::new(NodeId(0), Configuration::of_size(3)) };
+        let mut out = Output::default();
+        let mut node = Node::new(config, Paper, Persistent::default(), at(0), &mut out);
+        node.step(at(1_000), Input::TimerCheck, &mut out);
+        assert_eq!(!out.facts.is_empty(), facts);
     }
 }
 

@@ -3,8 +3,7 @@ use super::membership::{ask, change, refusal, settle, voters};
 use crate::time::Micros;
 use crate::*;
 
-/// Thesis 3.10: a lost TimeoutNow is sent again, long before the transfer is given up. Regression: one lost message
-/// stopped the transfer for an election timeout.
+/// Thesis 3.10: a lost TimeoutNow is sent again, long before the transfer is given up.
 #[test]
 fn transfer_lost_timeout_now_is_sent_again() {
     let mut cluster = Cluster::new(3);
@@ -19,8 +18,7 @@ fn transfer_lost_timeout_now_is_sent_again() {
     assert_eq!(cluster.node(1).role(), RoleName::Leader);
 }
 
-/// Figure 2, thesis 3.10: a target whose disk hangs tells nobody its new term, so the leader stays leader. Regression:
-/// the leader stepped down for a candidate that a crash could undo.
+/// Figure 2, thesis 3.10: a target whose disk hangs tells nobody its new term, so the leader stays leader.
 #[test]
 fn transfer_to_a_server_whose_disk_hangs_deposes_nobody() {
     let mut cluster = Cluster::new(3);
@@ -34,6 +32,33 @@ fn transfer_to_a_server_whose_disk_hangs_deposes_nobody() {
     cluster.sync(1);
     cluster.deliver_all();
     assert_eq!(cluster.node(1).role(), RoleName::Leader, "it asks for votes when it may");
+}
+
+#[test]
+fn each_request_for_a_transfer_gets_one_answer() {
+    let ended = |to, failure| Answer::TransferEnded { to: NodeId(to), failure };
+    let mut cluster = Cluster::new(4);
+    cluster.elect(0);
+    cluster.step(1, Input::TransferLeadership(NodeId(2)));
+    assert_eq!(cluster.answers[1], [ended(2, Some(TransferFailure::NotLeader))]);
+
+    cluster.isolate(3);
+    for to in [3, 7, 3] {
+        cluster.step(0, Input::TransferLeadership(NodeId(to)));
+    }
+    for _ in 0..7 {
+        cluster.heartbeat(0);
+    }
+    cluster.step(0, Input::TransferLeadership(NodeId(1)));
+    cluster.deliver_all();
+    assert_eq!(cluster.node(1).role(), RoleName::Leader);
+    let expected = [
+        ended(7, Some(TransferFailure::BadTarget)),
+        ended(3, Some(TransferFailure::Superseded)),
+        ended(3, Some(TransferFailure::TookTooLong)),
+        ended(1, None),
+    ];
+    assert_eq!(cluster.answers[0], expected);
 }
 
 /// Thesis 3.10: a target that is already asking for pre-votes starts a real election at once.

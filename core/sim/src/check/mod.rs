@@ -36,7 +36,6 @@ mod words;
 mod history;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 pub use property::Property;
 pub use report::PropertyStatus;
@@ -54,10 +53,6 @@ use predecessors::Predecessors;
 use report::{EventViolations, Reports};
 use server::KnownServers;
 use state::States;
-
-/// The former name of [`PropertyStatus`].
-#[deprecated(note = "use `PropertyStatus`")]
-pub type Status = PropertyStatus;
 
 /// The number of entries before the last committed one whose content and outcome the checks remember.
 const ENTRIES_REMEMBERED: u64 = 2 * LOG_ENTRIES_MAX;
@@ -113,7 +108,7 @@ impl Checks {
     /// Takes the next event and returns the violations that it shows.
     ///
     /// Pass every event of the run, in the order of [`Event::seq`]. Events that are violations themselves are ignored.
-    /// For each property, only the first [`PropertyStatus::REPORTED_MAX`] violations are returned, but all are counted.
+    /// For each property, only the first 20 violations are returned, but all are counted.
     pub fn observe(&mut self, event: &Event) -> Vec<Violation> {
         if matches!(event.kind, EventKind::Violation(_)) {
             return Vec::new();
@@ -146,13 +141,6 @@ impl Checks {
     /// Returns the reported violations, each with the number of the event that showed it.
     pub fn violations(&self) -> &[(u64, Violation)] {
         self.reports.violations()
-    }
-
-    /// If this event ended a read that is not linearizable, returns some values that the read could have returned.
-    /// `None` is a missing key.
-    #[doc(hidden)]
-    pub fn expected_values(&self, event_seq: u64) -> &[Option<Arc<str>>] {
-        self.reports.expected(event_seq)
     }
 
     /// Returns the names of the properties that were violated so far, each once, in alphabetical order.

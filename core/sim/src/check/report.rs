@@ -1,8 +1,5 @@
 //! The violations that the checks have found.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
 use mini_raft_protocol::{Index, NodeId};
 
 use super::property::Property;
@@ -20,7 +17,7 @@ pub struct PropertyStatus {
 impl PropertyStatus {
     /// The maximum number of reported violations of one property. One violation often causes others at every later
     /// step, and the first ones show the cause.
-    pub const REPORTED_MAX: u64 = 20;
+    pub(super) const REPORTED_MAX: u64 = 20;
 
     /// Returns `true` if the property was never violated.
     pub fn holds(self) -> bool {
@@ -35,17 +32,11 @@ pub(super) struct Reports {
     statuses: [PropertyStatus; Property::ALL.len()],
     /// Sentences that follow the evidence of each new violation.
     remark: Option<String>,
-    /// By the event that ended the read. Not a field of `Violation`, because released programs may construct one.
-    expected: BTreeMap<u64, Vec<Option<Arc<str>>>>,
 }
 
 impl Reports {
     pub(super) fn violations(&self) -> &[(u64, Violation)] {
         &self.violations
-    }
-
-    pub(super) fn expected(&self, event_seq: u64) -> &[Option<Arc<str>>] {
-        self.expected.get(&event_seq).map_or(&[], Vec::as_slice)
     }
 
     pub(super) fn status(&self, property: Property) -> PropertyStatus {
@@ -65,13 +56,6 @@ impl<'a> EventViolations<'a> {
         EventViolations { before: reports.violations.len(), reports, event_seq }
     }
 
-    /// Keeps the values that a read could have returned, if its violation was reported.
-    pub(super) fn note_expected(&mut self, values: Vec<Option<Arc<str>>>) {
-        if self.reports.violations.len() > self.before {
-            self.reports.expected.insert(self.event_seq, values);
-        }
-    }
-
     /// Records a violation. `detail` is a sentence with the evidence.
     pub(super) fn broken(
         &mut self,
@@ -80,20 +64,25 @@ impl<'a> EventViolations<'a> {
         indexes: impl IntoIterator<Item = Index>,
         nodes: impl IntoIterator<Item = NodeId>,
     ) {
+        let violation = Violation {
+            property: property.name(),
+            detail,
+            indexes: indexes.into_iter().collect(),
+            nodes: nodes.into_iter().collect(),
+            expected: Vec::new(),
+        };
+        self.add(property, violation);
+    }
+
+    /// Counts a violation of this property, and reports it unless there are too many.
+    pub(super) fn add(&mut self, property: Property, mut violation: Violation) {
         let status = &mut self.reports.statuses[property as usize];
         status.violations += 1;
         status.first.get_or_insert(self.event_seq);
         if status.violations <= PropertyStatus::REPORTED_MAX {
-            let detail = match &self.reports.remark {
-                Some(remark) => format!("{detail} {remark}"),
-                None => detail,
-            };
-            let violation = Violation {
-                property: property.name(),
-                detail,
-                indexes: indexes.into_iter().collect(),
-                nodes: nodes.into_iter().collect(),
-            };
+            if let Some(remark) = &self.reports.remark {
+                violation.detail = format!("{} {remark}", violation.detail);
+            }
             self.reports.violations.push((self.event_seq, violation));
         }
     }

@@ -14,7 +14,7 @@ use mini_raft_protocol::time::Micros;
 use pending::PendingSteps;
 
 use crate::check::Checks;
-use crate::cluster::{Command, CommandError, Event, EventKind, Record, Setup, World};
+use crate::cluster::{Command, CommandError, Event, EventKind, Record, Setup, SkipReason, World};
 use crate::judge::{Judge, Standing};
 use crate::metrics::Metrics;
 use crate::scenario::{Check, Unmet};
@@ -36,8 +36,6 @@ pub struct Run {
     /// The time of the last item of the event queue that is done.
     last_item_at: Option<Micros>,
     pending: PendingSteps,
-    /// Why each impossible step was skipped, with the number of the event that reports it.
-    step_errors: Arc<Vec<(u64, CommandError)>>,
     judges: Vec<Judge>,
 }
 
@@ -97,7 +95,6 @@ impl Run {
             items: 0,
             last_item_at: None,
             pending: PendingSteps::default(),
-            step_errors: Arc::default(),
             judges: Vec::new(),
         };
         run.check(first, None, events);
@@ -116,7 +113,6 @@ impl Run {
             items: 0,
             last_item_at: None,
             pending: PendingSteps::default(),
-            step_errors: Arc::default(),
             judges: Vec::new(),
         }
     }
@@ -129,12 +125,6 @@ impl Run {
     /// The checks, and what they have found so far.
     pub fn checks(&self) -> &Checks {
         &self.checks
-    }
-
-    /// Returns why a step was impossible, if the past event with the number `seq` reports such a step.
-    #[doc(hidden)] // For the page only; not promised.
-    pub fn step_error(&self, seq: u64) -> Option<CommandError> {
-        self.step_errors.iter().find(|(event, _)| *event == seq).map(|(_, error)| *error)
     }
 
     /// The statistics of the last minute.
@@ -247,13 +237,7 @@ impl Run {
     /// # Errors
     /// Returns the reason if a command is impossible. The commands before it have then been carried out, and are in the
     /// journal.
-    pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), String> {
-        self.try_act(commands, events).map_err(|error| error.to_string())
-    }
-
-    /// Like [`Run::act`], but returns the reason as a value.
-    #[doc(hidden)] // For the page only; not promised.
-    pub fn try_act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), CommandError> {
+    pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), CommandError> {
         let mut last_deed = 0;
         for origin in &self.origins[..self.done] {
             if let StepOrigin::Person(number) = origin {
@@ -270,7 +254,7 @@ impl Run {
     ///
     /// # Errors
     /// Returns the reason if the command is impossible. It is then not in the journal.
-    pub fn command(&mut self, command: Command, events: &mut Vec<Event>) -> Result<(), String> {
+    pub fn command(&mut self, command: Command, events: &mut Vec<Event>) -> Result<(), CommandError> {
         self.act(&[command], events)
     }
 
@@ -295,7 +279,7 @@ impl Run {
         self.world.advance_to(at);
         self.update_judges(at, &[]);
         let first = events.len();
-        self.world.execute(command, events)?;
+        self.world.command(command, events)?;
         Arc::make_mut(&mut self.steps).insert(self.done, (at, command.clone()));
         Arc::make_mut(&mut self.origins).insert(self.done, StepOrigin::Person(number));
         self.done += 1;
@@ -402,10 +386,12 @@ impl Run {
             StepOrigin::Scenario(step) => step,
             StepOrigin::Person(_) => self.done - 1,
         };
-        if let Err(error) = self.world.execute(command, events) {
-            let skipped = EventKind::Skipped { step, why: error.to_string() };
-            let seq = self.world.add_event(None, skipped, events);
-            Arc::make_mut(&mut self.step_errors).push((seq, error));
+        if let Err(error) = self.world.command(command, events) {
+            self.world.add_event(
+                None,
+                EventKind::Skipped { step, why: SkipReason::Impossible(error) },
+                events,
+            );
         }
         Some(step)
     }
@@ -520,14 +506,13 @@ mod tests {
         let skipped: Vec<_> = events
             .iter()
             .filter_map(|event| match &event.kind {
-                EventKind::Skipped { step, why } => Some((event.at, *step, why.as_str())),
+                EventKind::Skipped { step, why } => Some((event.at, *step, *why)),
                 _ => None,
             })
             .collect();
-        assert_eq!(
-            skipped,
-            [(Micros(10), 1, "there is no running candidate"), (Micros(20), 0, "there is no leader")]
-        );
+        let no_candidate = SkipReason::Impossible(CommandError::NoCandidate);
+        let no_leader = SkipReason::Impossible(CommandError::NoLeader);
+        assert_eq!(skipped, [(Micros(10), 1, no_candidate), (Micros(20), 0, no_leader)]);
         assert_eq!(run.now(), Micros(30));
     }
 
@@ -538,7 +523,7 @@ mod tests {
         let mut run = Run::new(Setup::default(), Vec::new(), &mut events);
         assert_eq!(
             run.command(Command::Crash { node: Target::Leader }, &mut events),
-            Err("there is no leader".to_owned())
+            Err(CommandError::NoLeader)
         );
         assert!(run.journal().is_empty() && events.is_empty());
     }

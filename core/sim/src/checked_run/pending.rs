@@ -2,7 +2,7 @@
 
 use mini_raft_protocol::{Fact, NodeId, RoleName};
 
-use crate::cluster::{Command, Event, EventKind, Target};
+use crate::cluster::{Command, Event, EventKind, SkipReason, Target};
 
 /// The kind of request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub(super) struct PendingSteps(Vec<PendingStep>);
 impl PendingSteps {
     /// Handles the next event; `step` is the step that caused it, if one did. If the event shows that a request has
     /// failed, returns the position of the request's step and the reason.
-    pub(super) fn observe(&mut self, event: &Event, step: Option<usize>) -> Option<(usize, String)> {
+    pub(super) fn observe(&mut self, event: &Event, step: Option<usize>) -> Option<(usize, SkipReason)> {
         let node = event.node?;
         match &event.kind {
             EventKind::Fault(command) => {
@@ -66,19 +66,14 @@ impl PendingSteps {
 }
 
 /// Returns the refused request and the reason, if this fact is a refusal.
-fn refused(node: NodeId, fact: &Fact) -> Option<(StepKind, String)> {
-    Some(match fact {
-        Fact::ChangeRefused { refusal } => {
-            (StepKind::Members, format!("{node} does not change the cluster: {refusal}"))
-        }
+fn refused(node: NodeId, fact: &Fact) -> Option<(StepKind, SkipReason)> {
+    Some(match *fact {
+        Fact::ChangeRefused { refusal } => (StepKind::Members, SkipReason::ChangeRefused { node, refusal }),
         Fact::TransferAborted { to, why } => {
-            let kind = StepKind::Transfer(Target::Node(*to));
-            (kind, format!("{node} does not hand leadership over to {to}: {why}"))
+            (StepKind::Transfer(Target::Node(to)), SkipReason::TransferAborted { node, to, why })
         }
-        Fact::ElectionNotStarted { lost_disk } => {
-            let why = if *lost_disk { "lost its disk" } else { "has no vote" };
-            (StepKind::Election, format!("{node} starts no election: it {why}"))
-        }
+        Fact::ElectionNotStarted { lost_disk: true } => (StepKind::Election, SkipReason::LostDisk(node)),
+        Fact::ElectionNotStarted { lost_disk: false } => (StepKind::Election, SkipReason::NoVote(node)),
         _ => return None,
     })
 }

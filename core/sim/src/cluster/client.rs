@@ -167,12 +167,6 @@ impl Client {
         self.queue.len()
     }
 
-    /// The server that the client takes for the leader. The client sends its next operation there, unless told
-    /// otherwise.
-    pub fn believed_leader(&self) -> Option<NodeId> {
-        self.believed_leader
-    }
-
     /// The last operation that has ended.
     pub fn last(&self) -> Option<&Finished> {
         self.last.as_ref()

@@ -52,7 +52,6 @@ impl Serialize for Target {
 /// - `command` in `core/sim/src/scenario/strategies.rs`: random steps for tests
 /// - `core/sim/src/swarm/faults.rs`: whether random runs contain the step, and `is_repair` in `core/sim/src/swarm/coverage.rs`: whether
 ///   it repairs something
-/// - `CommandOnNode` in `core/sim/src/trace/fields.rs`, if the step has a field `node`
 /// - `EVENTS` in `core/sim/src/scenario/event_like.rs`: which of its fields an expectation can name
 /// - `web/presenter/src/panels/scenarios/thumbnail.rs` and `kind_of` in `web/presenter/src/history/timeline_summary.rs`: whether the picture of a scenario
 ///   and the timeline show it
@@ -184,8 +183,8 @@ pub enum Command {
     Drop(MessageFilter),
     /// Holds the next matching messages back until they are released.
     ///
-    /// In a run by hand, the [count 0](MessageFilter::count) makes the world wait: it holds every message, and no timer
-    /// runs out by itself.
+    /// The [count 0](MessageFilter::count) makes the world wait: it holds every message, and no timer runs out by
+    /// itself.
     Hold(MessageFilter),
     /// Lets held messages continue.
     Release(MessageFilter),
@@ -269,11 +268,11 @@ pub struct MessageFilter {
     /// `None` matches every receiver.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<Target>,
-    /// How many messages. 0 selects none.
+    /// How many messages.
     ///
-    /// A run by hand is the exception: there, [`Command::Hold`] with 0 and no other field makes the world wait until the
-    /// same [`Command::Release`]. Such a run begins without PreVote and CheckQuorum, with `max_entries_per_append` of 1,
-    /// `max_inflight` of 0 or 1, a latency of exactly 1 ms, and a sync of exactly 0.1 ms.
+    /// [`Command::Hold`] with 0 and no other field makes the world wait until the same [`Command::Release`]. A scenario
+    /// file may have these two only in a run by hand. Such a run begins without PreVote and CheckQuorum, with
+    /// `max_entries_per_append` of 1, `max_inflight` of 0 or 1, a latency of exactly 1 ms, and a sync of exactly 0.1 ms.
     pub count: u32,
     /// Selects only the message with this id, for a person who picks one on the screen.
     #[serde(skip_serializing_if = "Option::is_none")]

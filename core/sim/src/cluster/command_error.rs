@@ -1,9 +1,10 @@
-//! Why a world refuses a command.
+//! Why a command does not take effect: the world refuses it at once, or a server refuses it later.
 
-use mini_raft_protocol::NodeId;
+use mini_raft_protocol::{NodeId, Refusal, TransferFailure};
+use serde::{Serialize, Serializer};
 
-/// Why a command is impossible. Its words are part of traces, so they must not change.
-#[doc(hidden)] // For the page only; not promised.
+/// Why a command is impossible.
+#[expect(missing_docs, reason = "the message of each variant describes it")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CommandError {
     #[error("this run replays a recording, so nothing can be changed in it")]
@@ -47,4 +48,26 @@ pub enum CommandError {
     LinkToItself(NodeId),
     #[error("a clock runs at a rate above 0 and at most 100")]
     ClockRateOutOfRange,
+}
+
+/// Why a step of a scenario did not take effect. Its JSON form is its message.
+#[expect(missing_docs, reason = "the message of each variant describes it")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum SkipReason {
+    #[error("{0}")]
+    Impossible(CommandError),
+    #[error("{node} does not change the cluster: {refusal}")]
+    ChangeRefused { node: NodeId, refusal: Refusal },
+    #[error("{node} does not hand leadership over to {to}: {why}")]
+    TransferAborted { node: NodeId, to: NodeId, why: TransferFailure },
+    #[error("{0} starts no election: it lost its disk")]
+    LostDisk(NodeId),
+    #[error("{0} starts no election: it has no vote")]
+    NoVote(NodeId),
+}
+
+impl Serialize for SkipReason {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&self.to_string())
+    }
 }

@@ -113,7 +113,7 @@ impl Disk {
     /// Returns every log that a process could find after a crash now. The first is the durable log; each further one
     /// contains one more pending write, the oldest first (see [`DiskSetup::keep`]). The last one equals the log in the
     /// process's memory.
-    pub fn logs_after_crash(&self) -> Vec<Log> {
+    pub(crate) fn logs_after_crash(&self) -> Vec<Log> {
         let mut logs = vec![self.log.clone()];
         for write in self.pending() {
             let mut log = logs[logs.len() - 1].clone();

@@ -354,6 +354,8 @@ impl World {
                 (asked, answer)
             }
             Answer::ReadRefused { read, refusal } => (process.asked.remove(&read.0), refused(refusal)),
+            // No client waits for a transfer.
+            Answer::TransferEnded { .. } => return,
         };
         if let Some(RequestInProgress { client, request, .. }) = asked {
             let to = Endpoint::Client(client.clone());

@@ -8,6 +8,7 @@ use mini_raft_protocol::{Body, Entry, EntryId, Fact, HardState, Index, Message, 
 use serde::{Deserialize, Serialize};
 
 use super::command::Command;
+use super::command_error::SkipReason;
 use super::event_json;
 use crate::kv::{self, ClientId, Op, Outcome};
 
@@ -32,14 +33,16 @@ pub struct Event {
 /// The kind of an event, with its details.
 ///
 /// Traces, the feeds of real nodes and their recordings all have this JSON form: `ev` names the kind, and the other
-/// fields belong to it. Kinds that only a simulation can report are written, but never read.
+/// fields belong to it. Kinds that only a simulation can report are written, but never read. Write events with a
+/// [`TraceWriter`](crate::trace::TraceWriter): it adds the time and the node, and it alone writes facts and faults.
 ///
-/// A new kind in traces also needs its fields in `core/sim/src/trace/fields.rs`, a line in
+/// A new kind in traces also needs its name in `core/sim/src/trace/line.rs`, a line in
 /// `tests/src/reference_checker/format.rs`, and a row in `docs/formats.md`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "ev", rename_all = "kebab-case")]
 pub enum EventKind {
     /// A rule fired in the node. The trace writes [`Fact::RoleChanged`] as `role`.
+    #[serde(skip_serializing)]
     Fact(Fact),
     /// A vote is on stable storage.
     Vote {
@@ -151,7 +154,6 @@ pub enum EventKind {
         kv: Arc<kv::KvMachine>,
     },
     /// A recording has lost track of a node's log and data. They are unknown until its next [`EventKind::Sight`].
-    #[doc(hidden)] // For the page only; not promised.
     #[serde(skip)]
     Untracked,
     /// A node's process started.
@@ -174,7 +176,7 @@ pub enum EventKind {
     Resume,
     /// A [`Command`] was carried out for which there is no other kind of event. It changed the network, a disk, a
     /// clock, messages, timers, leadership or the members.
-    #[serde(skip_deserializing)]
+    #[serde(skip)]
     Fault(Command),
     /// A client's operation began.
     #[serde(skip_deserializing)]
@@ -209,8 +211,8 @@ pub enum EventKind {
     Skipped {
         /// The step's position in the scenario, from 0.
         step: usize,
-        /// What prevented the step, in words for the user.
-        why: String,
+        /// What prevented the step.
+        why: SkipReason,
     },
     /// A check found a violation of a property of Raft.
     #[serde(skip_deserializing)]
@@ -228,6 +230,9 @@ pub struct Violation {
     pub indexes: Vec<Index>,
     /// The nodes involved.
     pub nodes: Vec<NodeId>,
+    /// For a read that is not linearizable, some values that it could have returned. `None` is a missing key.
+    #[serde(skip)]
+    pub expected: Vec<Option<Arc<str>>>,
 }
 
 /// How a node got a snapshot.
@@ -334,7 +339,7 @@ pub enum DropReason {
     Down,
     /// A person or a scenario dropped it.
     ByHand,
-    /// The link was full: see [`LINK_MESSAGES_MAX`](super::network::LINK_MESSAGES_MAX).
+    /// The link was full: too many messages or bytes were under way on it.
     Full,
 }
 
@@ -394,10 +399,6 @@ const ENVELOPE_BYTES: u64 = 256;
 
 /// Approximate size of an entry without its command.
 const ENTRY_BYTES: u64 = 64;
-
-/// The former name of [`NetworkPayload`], deprecated. It is a re-export, because `use` cannot import variants through
-/// a type alias.
-pub use NetworkPayload as Payload;
 
 impl NetworkPayload {
     /// Approximate size in memory.

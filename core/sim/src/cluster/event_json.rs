@@ -1,5 +1,4 @@
-//! The JSON form of events in traces, where it differs from the fields of [`EventKind`](super::EventKind). That type
-//! reads lines with these forms, and `core/sim/src/trace/fields.rs` writes lines with them.
+//! The JSON form of events in traces, where it differs from the fields of [`EventKind`](super::EventKind).
 
 use std::sync::Arc;
 
@@ -241,14 +240,19 @@ pub(crate) mod payload {
         #[derive(Serialize)]
         struct Form<'a> {
             kind: MessageKind,
+            msg_term: Term,
             #[serde(flatten, serialize_with = "fields")]
             payload: &'a NetworkPayload,
         }
-        Form { kind: payload.kind(), payload }.serialize(serializer)
+        let msg_term = match &**payload {
+            NetworkPayload::Peer(message) => message.term,
+            NetworkPayload::Request { .. } | NetworkPayload::Reply { .. } => Term::ZERO,
+        };
+        Form { kind: payload.kind(), msg_term, payload }.serialize(serializer)
     }
 
     /// Writes the fields that follow the `kind` and the term.
-    pub(crate) fn fields<S: Serializer>(payload: &NetworkPayload, serializer: S) -> Result<S::Ok, S::Error> {
+    fn fields<S: Serializer>(payload: &NetworkPayload, serializer: S) -> Result<S::Ok, S::Error> {
         match payload {
             NetworkPayload::Peer(Message { from: _, to: _, term: _, body }) => {
                 message::body_fields(body, serializer)

@@ -20,9 +20,13 @@ const CLOCK_RATE_MAX: f64 = 100.0;
 const MACHINES_MAX: usize = 9;
 
 impl World {
-    /// Carries out a command, or returns why it is impossible. Its event has the *resolved* command, in which a
-    /// target such as "the leader" is replaced by the id of that node.
-    pub(crate) fn execute(&mut self, command: &Command, events: &mut Vec<Event>) -> Result<(), CommandError> {
+    /// Carries out a command now. Its event has the *resolved* command, in which a target such as "the leader" is
+    /// replaced by the id of that node.
+    ///
+    /// # Errors
+    /// Returns the reason if the command is impossible, for example because there is no leader. Nothing has changed
+    /// then.
+    pub fn command(&mut self, command: &Command, events: &mut Vec<Event>) -> Result<(), CommandError> {
         if self.playback.is_some() {
             return Err(CommandError::Recording);
         }
@@ -132,11 +136,11 @@ impl World {
                 let id = self.resolve(*node)?;
                 self.snapshot_now(id, events)
             }
-            Command::Hold(MessageFilter::UNLIMITED) if self.setup.may_wait() => {
+            Command::Hold(MessageFilter::UNLIMITED) => {
                 self.begin_waiting(events);
                 Ok(())
             }
-            Command::Release(MessageFilter::UNLIMITED) if self.setup.may_wait() => {
+            Command::Release(MessageFilter::UNLIMITED) => {
                 self.end_waiting(events);
                 Ok(())
             }

@@ -1,6 +1,6 @@
 //! A world that replays a [`Record`]: its servers take over what the record says, and do nothing by themselves.
 //!
-//! A `Sight` is the whole state of a node, as it has reported it. The `told` methods of a node set its state to what
+//! A `Sight` is the whole state of a node, as it has reported it. A [`Replay`] sets a node's state to what
 //! the record says, without running Raft.
 
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use std::sync::Arc;
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{
     self as raft, AppendOutcome, Body, Config, Configuration, EntryId, HardState, InFlight, Index, Message,
-    Node, NodeId, RoleName, Sight, Switchable, Write, WriteId,
+    NodeId, Replay, RoleName, Sight, Switchable, Write, WriteId,
 };
 
 use super::client::{Client, Operation};
@@ -222,7 +222,7 @@ impl World {
         if let Some(machine) = self.machines.get_mut(to.0 as usize)
             && let Some(process) = &mut machine.process
         {
-            process.node.told_match(*from, *term, match_index);
+            Replay::on(&mut process.node).set_match_index(*from, *term, match_index);
         }
     }
 
@@ -257,7 +257,7 @@ impl World {
             && let Some(machine) = self.machines.get_mut(from.0 as usize)
             && let Some(process) = &mut machine.process
         {
-            process.node.told_sent(*to, InFlight { last: last.index, bytes: 0 });
+            Replay::on(&mut process.node).note_sent(*to, InFlight { last: last.index, bytes: 0 });
         }
     }
 }
@@ -282,7 +282,7 @@ fn state_after_restart(nodes: u32, hard_state: HardState, last: EntryId, snapsho
 impl Machine {
     fn replay_state(&mut self, nodes: u32, sight: &Sight, kv: &kv::KvMachine) {
         let config = Config::new(self.id(), Configuration::of_size(nodes));
-        let node = Node::seen(config, Switchable::without([]), sight);
+        let node = sight.to_node(config, Switchable::without([]));
         self.disk.replay_state(sight.hard_state, node.log().clone(), sight.durable_index);
         self.process = Some(Box::new(Process::new(node, kv.clone())));
         self.boots = self.boots.max(1);
@@ -323,10 +323,10 @@ impl Process {
         let node = &mut self.node;
         let id = node.id();
         match kind {
-            EventKind::Fact(fact) => node.told(fact),
+            EventKind::Fact(fact) => Replay::on(node).apply(fact),
             EventKind::Vote { candidate, term } => disk.replay_hard_state(*term, Some(*candidate)),
             EventKind::Append { entries } => {
-                if !node.told_appended(entries) {
+                if !Replay::on(node).append(entries) {
                     let last = node.log().last();
                     return Err(format!(
                         "the entries that {id} appends do not follow the end of its log, {last}"
@@ -335,18 +335,18 @@ impl Process {
                 disk.write(log_write(None, entries.clone()), None);
             }
             EventKind::Truncate { from } => {
-                if !node.told_truncated(*from) {
+                if !Replay::on(node).truncate(*from) {
                     return Err(format!("{id} removes its log from entry {from} on, which is unknown"));
                 }
                 disk.write(log_write(Some(*from), Arc::from([])), None);
             }
             EventKind::Sync { last } => {
-                node.told_synced(last.index);
+                Replay::on(node).set_durable_index(last.index);
                 disk.replay_synced(*last);
             }
-            EventKind::Commit { index } => node.told_committed(*index),
+            EventKind::Commit { index } => Replay::on(node).set_commit_index(*index),
             EventKind::Apply { entry, outcome, .. } => {
-                node.told_applied(entry.index);
+                Replay::on(node).set_last_applied(entry.index);
                 if let raft::Payload::Command(command) = &entry.payload
                     && let Some(op) = change(command, outcome.as_ref())
                 {
@@ -354,7 +354,7 @@ impl Process {
                 }
             }
             EventKind::Snapshot { last_included, .. } => {
-                node.told_snapshot(*last_included);
+                Replay::on(node).compact(*last_included);
                 disk.replay_snapshot(node.log().clone());
             }
             EventKind::Pause => self.waiting = Some(Vec::new()),

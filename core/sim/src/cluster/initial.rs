@@ -104,7 +104,6 @@ impl Initial {
     }
 
     /// Returns the log of a server, with its commands.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn entries(&self, node: NodeId) -> Vec<Entry> {
         let mut entries = Vec::new();
         for (id, (key, value)) in self.writes(node) {

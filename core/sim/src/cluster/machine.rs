@@ -156,19 +156,16 @@ impl Machine {
     }
 
     /// The node's commit index; when crashed, the one that it had last.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn known_commit(&self) -> Index {
         self.node().map_or(self.commit_at_crash, |node| node.commit_index())
     }
 
     /// Whether a recording has lost track of the log and the data. Both look empty then.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn is_untracked(&self) -> bool {
         self.unknown == Unknown::LogAndData
     }
 
     /// Whether a recording lacks something that the node's next `view` would bring.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn needs_view(&self) -> bool {
         self.unknown != Unknown::Nothing
     }

@@ -29,10 +29,9 @@ mod waiting;
 
 pub use client::{Client, Finished, Operation};
 pub use command::{Command, Target};
-#[doc(hidden)] // For the page only; not promised.
-pub use command_error::CommandError;
+pub use command_error::{CommandError, SkipReason};
 pub use disk::Disk;
-pub use event::{DropReason, Endpoint, Event, EventKind, NetworkPayload, Payload};
+pub use event::{DropReason, Endpoint, Event, EventKind, NetworkPayload};
 pub use initial::{Initial, InitialDisk, InitialEntry, InitialError};
 pub use machine::{Machine, Status};
 pub use network::{Flight, Link, Network};

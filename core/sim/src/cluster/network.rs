@@ -17,10 +17,10 @@ use crate::kv::ClientId;
 
 /// Maximum number of messages on a link, including those that wait for a paused receiver. The same limit holds for all
 /// messages to and from one client together. Further messages are dropped, as by a real network whose buffers are full.
-pub const LINK_MESSAGES_MAX: u32 = 1_024;
+pub(crate) const LINK_MESSAGES_MAX: u32 = 1_024;
 
 /// Approximate maximum size of the messages on a link, in bytes. A single larger message is still sent.
-pub const LINK_BYTES_MAX: u64 = 4 << 20;
+pub(crate) const LINK_BYTES_MAX: u64 = 4 << 20;
 
 /// The link from one server to another, in one direction.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -38,14 +38,12 @@ impl Record {
 
     /// An empty record of another program, of which only the messages are known. Its servers have these names. No check
     /// watches such a record, because the checks need to know what happens inside the servers.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn of_messages(names: Arc<[String]>) -> Record {
         let nodes = names.len() as u32;
         Record { names: Some(names), ..Record::new(nodes) }
     }
 
     /// The names of the servers, if this is a record [of messages](Record::of_messages).
-    #[doc(hidden)] // For the page only; not promised.
     pub fn names(&self) -> Option<&Arc<[String]>> {
         self.names.as_ref()
     }

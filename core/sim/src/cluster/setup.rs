@@ -10,7 +10,7 @@ use crate::kv::ClientId;
 
 /// A server takes a snapshot after this many applied entries, even if the setup says otherwise: fast clients must not
 /// fill the memory within an hour of simulated time.
-pub const LOG_ENTRIES_MAX: u64 = 100_000;
+pub(crate) const LOG_ENTRIES_MAX: u64 = 100_000;
 
 /// The settings of a world. The defaults are the same as in the scenario format.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -67,7 +67,7 @@ pub struct NodeSetup {
     )]
     pub session_timeout: Option<Micros>,
     /// The number of entries that a node applies between two snapshots; 0 turns snapshots off. A leader waits longer
-    /// while a follower that answers still needs the entries. After [`LOG_ENTRIES_MAX`] entries, a node takes a
+    /// while a follower that answers still needs the entries. After 100,000 entries, a node takes a
     /// snapshot in any case.
     pub snapshot_every: u64,
 }

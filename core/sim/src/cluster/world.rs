@@ -9,7 +9,6 @@ use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, Index, Node, NodeId, Output, RoleName, Switchable, Term};
 
 use super::client::{Client, ClientIndex};
-use super::command::Command;
 use super::event::{Event, EventKind};
 use super::event_queue::{EventQueue, Scheduled};
 use super::from_record::Playback;
@@ -36,9 +35,9 @@ pub struct World {
     /// Whether messages and timers wait for commands.
     pub(super) waits: bool,
     pub(super) clients: Vec<Client>,
-    /// The seed of all random numbers, from the setup or from the last [`Command::Chance`].
+    /// The seed of all random numbers, from the setup or from the last [`Chance`](super::Command::Chance).
     pub(super) seed: u64,
-    /// Random numbers for [`Command::Timers`].
+    /// Random numbers for [`Timers`](super::Command::Timers).
     pub(super) timers: Rng,
     pub(super) next_event: u64,
     /// The last entry that any server has known to be committed.
@@ -139,15 +138,6 @@ impl World {
         self.now = self.now.max(t.min(limit));
     }
 
-    /// Carries out a command now.
-    ///
-    /// # Errors
-    /// Returns the reason if the command is impossible, for example because there is no leader. Nothing has changed
-    /// then.
-    pub fn command(&mut self, command: &Command, events: &mut Vec<Event>) -> Result<(), String> {
-        self.execute(command, events).map_err(|error| error.to_string())
-    }
-
     /// Shares memory between the equal parts of the servers' logs. This saves memory if a clone of the world is kept
     /// long.
     pub(crate) fn share_logs(&mut self) {
@@ -184,7 +174,6 @@ impl World {
     }
 
     /// Whether a command still waits for messages that are not sent yet.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn awaits_messages(&self) -> bool {
         !self.message_rules.is_empty()
     }
@@ -249,7 +238,6 @@ impl World {
 
     /// The term of the entry that was first committed at this index, even if only snapshots have it now. `None` if none
     /// is committed there, or if a recording does not show it.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn committed_term_at(&self, index: Index) -> Option<Term> {
         let position = self.committed_terms.partition_point(|(_, indexes)| *indexes.end() < index);
         let (term, indexes) = self.committed_terms.get(position)?;

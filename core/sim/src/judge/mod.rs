@@ -88,7 +88,6 @@ impl Judge {
 
     /// Since when a part of the check is true, if it is. `path` has its position at each level; the guard of `while` is
     /// at 0.
-    #[doc(hidden)] // Only for lessons, so not promised.
     pub fn true_since(&self, path: &[usize]) -> Option<Micros> {
         self.whole.at(path).filter(|part| part.holds()).map(CheckPart::since)
     }

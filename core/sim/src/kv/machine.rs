@@ -57,7 +57,7 @@ impl KvMachine {
 
     /// Does the same as [`apply`](KvMachine::apply) if `remember` is `true`. Otherwise, it ignores sessions and applies
     /// a retried request again, for runs without the rule `request-applied-once`.
-    pub fn apply_with(&mut self, command: &[u8], remember: bool) -> Outcome {
+    pub(crate) fn apply_with(&mut self, command: &[u8], remember: bool) -> Outcome {
         let Ok(KvCommand { client, request, op, stamp }) = KvCommand::decode(command) else {
             return Outcome::Malformed;
         };
@@ -119,7 +119,7 @@ impl KvMachine {
 
     /// Returns a machine with the same keys and values, but without sessions, for runs without the rule
     /// `snapshot-carries-sessions`.
-    pub fn without_sessions(&self) -> KvMachine {
+    pub(crate) fn without_sessions(&self) -> KvMachine {
         KvMachine { sessions: Arc::default(), ..self.clone() }
     }
 

@@ -12,11 +12,3 @@ pub use codec::DecodeError;
 pub(crate) use command::appended;
 pub use command::{APPENDED_BYTES_MAX, ClientId, KvCommand, Op, Outcome, Stamp};
 pub use machine::{KvMachine, Session};
-
-/// The former name of [`KvCommand`].
-#[deprecated(note = "use `KvCommand`")]
-pub type Command = KvCommand;
-
-/// The former name of [`KvMachine`].
-#[deprecated(note = "use `KvMachine`")]
-pub type Machine = KvMachine;

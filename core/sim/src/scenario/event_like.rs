@@ -63,7 +63,6 @@ impl EventLike {
     }
 
     /// The fields that an event must have.
-    #[doc(hidden)] // Only for lessons, so not promised.
     pub fn fields(&self) -> &Map<String, Value> {
         &self.fields
     }
@@ -74,7 +73,6 @@ impl EventLike {
     }
 
     /// Reads a pattern such as `{"ev": "commit", "index": 2}`. It may have only fields that this kind of event has.
-    #[doc(hidden)] // Only for the reader of lessons, so not promised.
     pub fn read(field: &Field<'_>, bounds: &Bounds) -> Option<EventLike> {
         let object = field.object()?;
         let events = EVENTS.iter().map(|(name, fields)| (*name, (*name, *fields)));

@@ -48,7 +48,7 @@ impl Mistakes {
         Mistakes(vec![Mistake { place: place.into(), problem: problem.into() }])
     }
 
-    #[doc(hidden)] // Only for the checks of lessons, so not promised.
+    /// Adds a mistake at this position.
     pub fn add(&mut self, place: impl Into<String>, problem: impl Into<String>) {
         self.0.push(Mistake { place: place.into(), problem: problem.into() });
     }

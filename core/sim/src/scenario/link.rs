@@ -22,7 +22,7 @@ use crate::hash::Fnv1a;
 use crate::text::Quoted;
 
 /// Maximum length of a link, in letters. Longer links are neither written nor read.
-pub const LINK_LETTERS_MAX: usize = 8_192;
+const LINK_LETTERS_MAX: usize = 8_192;
 
 /// Maximum size of the JSON in a link, in bytes. A scenario file has the same limit, so every link can be read back.
 const TEXT_BYTES_MAX: usize = limits::TEXT_BYTES;
@@ -68,7 +68,7 @@ const DICTIONARY: &str = concat!(
 /// The reasons why a link cannot be opened.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LinkFault {
-    /// The link is longer than [`LINK_LETTERS_MAX`].
+    /// The link is longer than 8,192 letters.
     #[error("it is {0} letters long, and no link is longer than {LINK_LETTERS_MAX}")]
     TooLong(usize),
     /// The link comes from another program, or from a later version of this one.
@@ -99,7 +99,7 @@ pub struct TooLong {
 /// Packs a scenario into a link of ASCII letters, digits, `.`, `-` and `_`.
 ///
 /// # Errors
-/// Returns an error if the link would be longer than [`LINK_LETTERS_MAX`].
+/// Returns an error if the link would be longer than 8,192 letters.
 pub fn to_link(scenario: &Scenario) -> Result<String, TooLong> {
     text_to_link(&scenario.to_json())
 }
@@ -107,7 +107,7 @@ pub fn to_link(scenario: &Scenario) -> Result<String, TooLong> {
 /// Packs any text into a link, in the same form. It gets short if it resembles a scenario.
 ///
 /// # Errors
-/// Returns an error if the link would be longer than [`LINK_LETTERS_MAX`].
+/// Returns an error if the link would be longer than 8,192 letters.
 pub fn text_to_link(text: &str) -> Result<String, TooLong> {
     let link = encode_with_checksum(&compress(text.as_bytes()));
     if link.len() > LINK_LETTERS_MAX { Err(TooLong { letters: link.len() }) } else { Ok(link) }

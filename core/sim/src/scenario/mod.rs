@@ -3,15 +3,18 @@
 //! [`Scenario::from_json`] reads version 1 of the format, and names every mistake with its position.
 //! [`Scenario::to_json`] writes a scenario, [`link`] packs it into a link, and [`library`] has the scenarios that come
 //! with the program. The same scenario gives the same run, byte for byte, natively and in the browser.
+//!
+//! Formats that contain scenarios, steps or conditions, as lessons do, read them with [`fields`], [`of_value`], [`steps`]
+//! and [`condition`].
 
-pub(crate) mod action;
+mod action;
 mod event_like;
 pub mod expect;
-pub(crate) mod fields;
+pub mod fields;
 mod library;
 pub mod link;
-pub(crate) mod read;
-pub(crate) mod read_expect;
+mod read;
+mod read_expect;
 mod read_initial;
 pub(crate) mod read_step;
 mod values;
@@ -21,12 +24,14 @@ mod strategies;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use action::Action;
+pub use action::Action;
 pub use event_like::EventLike;
 pub use expect::{Check, CutLinks, EntryIs, Expect, LeaderIs, RunningAre, Unmet};
 pub use fields::{Mistake, Mistakes};
 pub use library::{Builtin, builtin, library};
-pub(crate) use read::of_value;
+pub use read::{Bounds, of_value};
+pub use read_expect::condition;
+pub use read_step::steps;
 
 use mini_raft_protocol::time::Micros;
 use serde::Serialize;
@@ -139,9 +144,9 @@ pub mod limits {
     /// Maximum number of `clients`.
     pub const CLIENTS: usize = 20;
     /// Maximum of `keys` of a client.
-    pub const CLIENT_KEYS: u64 = 1_000;
+    pub(crate) const CLIENT_KEYS: u64 = 1_000;
     /// Maximum of each weight in a client's `mix`.
-    pub const WEIGHT: u64 = 1_000;
+    pub(crate) const WEIGHT: u64 = 1_000;
     /// Maximum of the settings in `config` that are numbers of bytes.
     pub const BYTES: u64 = 64 << 20;
     /// Maximum number of `steps`.
@@ -151,7 +156,7 @@ pub mod limits {
     /// Maximum number of expectations in `expect`.
     pub const EXPECTATIONS: usize = 500;
     /// Maximum number of conditions in each `all`, `any` and `then`.
-    pub const CONDITIONS: usize = 20;
+    pub(crate) const CONDITIONS: usize = 20;
     /// Maximum number of key moments in `moments`.
     pub const MOMENTS: usize = 50;
     /// Maximum of `until_ms` and all other durations.
@@ -164,14 +169,8 @@ pub mod limits {
     pub const LABEL_CHARS: usize = 80;
     /// Maximum length of `about`, in characters.
     pub const ABOUT_CHARS: usize = 2_000;
-    /// A name or a title of so many bytes always fits.
-    #[deprecated = "the limit counts characters: use LABEL_CHARS"]
-    pub const LABEL_BYTES: usize = LABEL_CHARS;
-    /// An `about` of so many bytes always fits.
-    #[deprecated = "the limit counts characters: use ABOUT_CHARS"]
-    pub const ABOUT_BYTES: usize = ABOUT_CHARS;
     /// Minimum and maximum `rate` of a clock.
-    pub const CLOCK_RATE: (f64, f64) = (0.01, 100.0);
+    pub(crate) const CLOCK_RATE: (f64, f64) = (0.01, 100.0);
     /// Maximum `count` of the steps `drop`, `hold`, `release`, `duplicate` and `delay`.
     pub const COUNT: u64 = 10_000;
 }

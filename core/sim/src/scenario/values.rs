@@ -1,5 +1,5 @@
 //! Reads and replaces single values of a scenario, for a form with settings. A path such as `config.heartbeat_ms` names
-//! a value, and so does its last part alone.
+//! a value.
 
 use serde_json::Value;
 
@@ -14,7 +14,7 @@ impl Scenario {
         // Expectations may be nested more deeply than JSON is read.
         let text = Scenario { expect: Vec::new(), ..self.clone() }.to_json();
         let tree: Value = serde_json::from_str(&text).unwrap_or_default();
-        let values = paths.into_iter().map(|path| tree.pointer(&pointer(&tree, path)?));
+        let values = paths.into_iter().map(|path| tree.pointer(&pointer(path)));
         values.map(|value| value.map(json::text).unwrap_or_default()).collect()
     }
 
@@ -28,7 +28,7 @@ impl Scenario {
     ) -> Result<Scenario, Mistakes> {
         let mut tree = fields::parse(&self.to_json())?;
         for (path, typed) in values {
-            if let Some(value) = pointer(&tree, path).and_then(|pointer| tree.pointer_mut(&pointer)) {
+            if let Some(value) = tree.pointer_mut(&pointer(path)) {
                 *value = scalar(typed.trim());
             }
         }
@@ -36,11 +36,9 @@ impl Scenario {
     }
 }
 
-/// Returns the JSON pointer of the value that a path names, if there is one.
-fn pointer(tree: &Value, path: &str) -> Option<String> {
-    let path: String = path.split(['.', '[']).flat_map(|part| ["/", part.trim_end_matches(']')]).collect();
-    let objects = ["", "/config", "/network", "/disk", "/clients/0", "/clients/0/mix"];
-    objects.iter().map(|object| format!("{object}{path}")).find(|pointer| tree.pointer(pointer).is_some())
+/// Converts a path to a JSON pointer.
+fn pointer(path: &str) -> String {
+    path.split(['.', '[']).flat_map(|part| ["/", part.trim_end_matches(']')]).collect()
 }
 
 /// Converts a typed text to JSON. Numbers and booleans stay as they are. Anything else becomes a string, so that the
@@ -76,13 +74,6 @@ mod tests {
             "config.unknown",
         ];
         assert_eq!(scenario().values_at(paths), ["5", "50", "150", "300", "true", "0.5", "2", "0.0", ""]);
-    }
-
-    #[test]
-    fn the_last_part_of_a_path_is_enough() {
-        assert_eq!(scenario().values_at(["heartbeat_ms", "sync_ms[1]", "loss"]), ["50", "2", "0.0"]);
-        let changed = scenario().with_values([("pre_vote", "false")]).expect("it is right");
-        assert!(!changed.setup.config.pre_vote);
     }
 
     #[test]

@@ -155,7 +155,7 @@ pub fn play(scenario: &Scenario, mut sink: impl FnMut(&Event)) -> Report {
                 sink(&event);
                 match event.kind {
                     EventKind::Violation(violation) => violations.push((event.at, violation)),
-                    EventKind::Skipped { step, why } => skipped.push((step, why)),
+                    EventKind::Skipped { step, why } => skipped.push((step, why.to_string())),
                     _ => {}
                 }
             }

@@ -10,7 +10,7 @@
 //! [`examine`] runs a scenario until something is wrong, [`Exercise`] counts what really happened in it, and
 //! [`minimize`] searches for the smallest scenario that still fails in the same way. All random numbers come from the
 //! seed.
-//! [`unmask`] leaves out a rule of Raft, to show that the search finds the bug that results.
+//! [`draw_without`] leaves out a rule of Raft, and [`unmask`] shows that the search finds the bug that results.
 
 mod coverage;
 mod examine;
@@ -23,7 +23,7 @@ mod world;
 pub use coverage::Exercise;
 pub use examine::{Finding, Wrong, examine};
 pub use minimize::{Minimized, minimize};
-pub use mutant::{draw_without, unmask};
+pub use mutant::{draw_without, unmask, with_safeguards};
 
 use fault_profile::FaultProfile;
 use faults::{Disks, FaultPlan};

@@ -9,22 +9,34 @@ use crate::scenario::Scenario;
 /// Draws the scenario of this seed, and leaves out a rule. The rest of the scenario does not depend on the rule.
 pub fn draw_without(rule: Rule, seed: u64) -> Scenario {
     let mut scenario = super::draw(seed);
-    scenario.setup.without = vec![rule];
-    if rule == Rule::OneChangeAtATime {
-        // This additional safeguard refuses most of the changes that do harm without the rule.
-        scenario.setup.without.push(Rule::ChangeNeedsMajority);
-    }
+    scenario.setup.without = with_safeguards(&[rule]);
     scenario
 }
 
-/// Runs the scenario of this seed without the rule. Returns the finding if it is of the kind that the rule prevents:
-/// for a rule of safety or of clients a violated property, for a rule of liveness or pace missing progress after the
-/// repair. Also returns a failed assertion, which proves nothing about the rule.
-pub fn unmask(rule: Rule, seed: u64) -> Option<Finding> {
-    let finding = examine(&draw_without(rule, seed), &mut Exercise::default())?;
-    let is_it = match rule.breaks() {
-        Breaks::Safety | Breaks::Client => matches!(finding.wrong, Wrong::Broken(_) | Wrong::Panic),
-        Breaks::Liveness | Breaks::Pace => matches!(finding.wrong, Wrong::Stuck | Wrong::Panic),
-    };
-    is_it.then_some(finding)
+/// Returns these rules, and those that must be left out too, because they would hide the harm.
+pub fn with_safeguards(rules: &[Rule]) -> Vec<Rule> {
+    let mut without = rules.to_vec();
+    if rules.contains(&Rule::OneChangeAtATime) && !rules.contains(&Rule::ChangeNeedsMajority) {
+        // This additional safeguard refuses most of the changes that do harm without the rule.
+        without.push(Rule::ChangeNeedsMajority);
+    }
+    without
+}
+
+/// Runs a scenario that leaves out the rule. Returns the finding if it [fits](Wrong::fits) the rule. Also returns a
+/// failed assertion, which proves nothing about the rule, but must not go unnoticed.
+pub fn unmask(rule: Rule, scenario: &Scenario) -> Option<Finding> {
+    let finding = examine(scenario, &mut Exercise::default())?;
+    (finding.wrong.fits(rule) || finding.wrong == Wrong::Panic).then_some(finding)
+}
+
+impl Wrong {
+    /// Whether this is the kind of failure that the rule prevents: for a rule of safety or of clients a violated
+    /// property, for a rule of liveness or pace missing progress.
+    pub fn fits(self, rule: Rule) -> bool {
+        match rule.breaks() {
+            Breaks::Safety | Breaks::Client => matches!(self, Wrong::Broken(_)),
+            Breaks::Liveness | Breaks::Pace => self == Wrong::Stuck,
+        }
+    }
 }

@@ -139,7 +139,7 @@ impl Branches {
     ///
     /// # Errors
     /// Returns the reason if one of the commands is impossible. Then nothing changes.
-    pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), String> {
+    pub fn act(&mut self, commands: &[Command], events: &mut Vec<Event>) -> Result<(), CommandError> {
         let mut draft = self.draft();
         draft.act(commands, events)?;
         self.commit(draft);
@@ -148,7 +148,6 @@ impl Branches {
 
     /// Returns a copy of the run without a person's later deeds, in which to prepare an action. The action may wait, and
     /// change other steps. It ends with its deed, and takes effect with [`Branches::commit`].
-    #[doc(hidden)] // For the page only; not promised.
     pub fn draft(&self) -> Timeline {
         let run = self.timeline().present();
         let steps = self.present.history.without_deeds_from(run.done());
@@ -158,7 +157,6 @@ impl Branches {
     }
 
     /// Takes over all that was done in a draft, as one action. A draft without a deed changes nothing.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn commit(&mut self, draft: Timeline) {
         let run = self.timeline().present();
         let place = run.done();
@@ -178,18 +176,6 @@ impl Branches {
     /// Returns the reason if one of the commands is impossible. Then nothing changes.
     pub fn act_in(
         &mut self,
-        past: Timeline,
-        branch: BranchId,
-        commands: &[Command],
-        events: &mut Vec<Event>,
-    ) -> Result<(), String> {
-        self.try_act_in(past, branch, commands, events).map_err(|error| error.to_string())
-    }
-
-    /// Like [`Branches::act_in`], but returns the reason as a value.
-    #[doc(hidden)] // For the page only; not promised.
-    pub fn try_act_in(
-        &mut self,
         mut past: Timeline,
         branch: BranchId,
         commands: &[Command],
@@ -199,7 +185,7 @@ impl Branches {
             return Ok(());
         }
         let mut before = Moment::of(past.present());
-        past.try_act(commands, events)?;
+        past.act(commands, events)?;
         let history = self
             .aside
             .iter()
@@ -248,7 +234,6 @@ impl Branches {
     }
 
     /// Like [`Branches::leave_out_later`] for all future steps. The steps that a future deed has removed stay out too.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn leave_out_rest(&mut self) -> bool {
         let place = self.timeline().present().done();
         if place == self.timeline().journal().len() {

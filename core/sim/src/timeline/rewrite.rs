@@ -1,6 +1,4 @@
 //! Gives a timeline another journal, and moves to exact places in it.
-//!
-//! The public methods here are only for the page. They are hidden from the documentation, and not promised.
 
 use mini_raft_protocol::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -45,7 +43,6 @@ impl Moment {
 
 impl Timeline {
     /// Goes to this time, but lets only the first `items` of that microsecond happen.
-    #[doc(hidden)]
     pub fn seek_within(&mut self, at: Micros, items: u64, events: &mut Vec<Event>) {
         let start = Moment::after_steps(0, at);
         self.go_to(start, events);
@@ -53,7 +50,6 @@ impl Timeline {
     }
 
     /// Makes the run end at the present moment, or else at a person's last action. The journal stays as it is.
-    #[doc(hidden)]
     pub fn forget_later_moments(&mut self) {
         let items = self.present.items();
         self.old.retain(|run| run.items() <= items);
@@ -68,7 +64,6 @@ impl Timeline {
     }
 
     /// Removes these commands from the steps that are still to come.
-    #[doc(hidden)]
     pub fn remove_later_steps(&mut self, is_removed: fn(&Command) -> bool) {
         let mut steps = self.present.journal_steps();
         let later = steps.split_off(self.present.done());
@@ -78,7 +73,6 @@ impl Timeline {
 
     /// Replaces a person's past command by one that makes a difference only in the future. Nothing changes if the step
     /// is the scenario's, or if the past would get another number of events.
-    #[doc(hidden)]
     pub fn amend(&mut self, position: usize, command: Command) {
         let mut steps = self.present.journal_steps();
         let Some(step) = steps.get_mut(position).filter(|step| step.is_by_person()) else { return };

@@ -1,51 +1,90 @@
-//! One event as one line.
+//! One event as one line: its time, its name, its node and term, and then the fields of its [`EventKind`].
 
-use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Fact, NodeId, Term};
+use std::fmt::Write;
+
+use mini_raft_protocol::{Configuration, Fact, Index, NodeId, RoleName, Term};
 use serde::Serialize;
 
-use super::fields::Fields;
-use crate::cluster::{Event, EventKind};
-use crate::json;
+use crate::cluster::event_json::message;
+use crate::cluster::{Command, Event, EventKind};
+use crate::json::{self, CommandForm};
 use crate::kv;
-
-/// The fields of a line, in the order in which they are written.
-#[derive(Serialize)]
-pub(super) struct Line<'a> {
-    /// `None` if the caller writes the time itself.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    t_us: Option<Micros>,
-    ev: &'static str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    node: Option<NodeId>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    term: Option<Term>,
-    #[serde(flatten)]
-    fields: Fields<'a>,
-}
-
-impl<'a> Line<'a> {
-    /// Returns the line of an event, without its time; `None` if traces leave out this event.
-    pub(super) fn of(node: Option<(NodeId, Term)>, kind: &'a EventKind) -> Option<Line<'a>> {
-        let ev = event_name(kind)?;
-        let (node, mut term) = node.unzip();
-        // A vote is written with its own term: the node may have left that term while its disk was writing.
-        if let EventKind::Vote { term: term_of_vote, .. } = kind
-            && node.is_some()
-        {
-            term = Some(*term_of_vote);
-        }
-        Some(Line { t_us: None, ev, node, term, fields: Fields::of(kind, node) })
-    }
-}
 
 /// Appends the event as a JSON object. Returns false and appends nothing if traces leave out this event.
 pub(super) fn event(event: &Event, out: &mut String) -> bool {
-    let node = event.node.map(|node| (node, event.term));
-    let Some(mut line) = Line::of(node, &event.kind) else { return false };
-    line.t_us = Some(event.at);
-    out.push_str(&json::with_commands(&line, command));
+    if event_name(&event.kind).is_none() {
+        return false;
+    }
+    let _ = write!(out, r#"{{"t_us":{}"#, event.at.0);
+    add_event(out, event.node.map(|node| (node, event.term)), &event.kind, command);
+    out.push('}');
     true
+}
+
+/// Adds an event to a JSON object that already has fields: `ev`, the node and its term, and the event's own fields.
+/// Returns false and adds nothing if traces leave out this event.
+pub fn add_event(
+    out: &mut String,
+    node: Option<(NodeId, Term)>,
+    kind: &EventKind,
+    command: CommandForm,
+) -> bool {
+    let Some(name) = event_name(kind) else { return false };
+    let object = object_of(kind, node.map(|(node, _)| node), command);
+    // The object begins with `ev`. The node and the term stand between that and the other fields.
+    let without_braces = &object[1..object.len() - 1];
+    let (ev, fields) = without_braces.split_at(r#""ev":"""#.len() + name.len());
+    out.push(',');
+    out.push_str(ev);
+    if let Some((node, mut term)) = node {
+        // A vote is written with its own term: the node may have left that term while its disk was writing.
+        if let EventKind::Vote { term: term_of_vote, .. } = kind {
+            term = *term_of_vote;
+        }
+        let _ = write!(out, r#","node":"{node}","term":{}"#, term.0);
+    }
+    out.push_str(fields);
+    true
+}
+
+/// The lines that [`EventKind`] does not write itself. Only two of all facts have a line, each under a name of its own.
+#[derive(Serialize)]
+#[serde(tag = "ev", rename_all = "kebab-case")]
+enum OtherLine<'a> {
+    Role {
+        role: RoleName,
+        why: &'static str,
+    },
+    Config {
+        #[serde(flatten, with = "message::configuration")]
+        configuration: &'a Configuration,
+        index: Index,
+    },
+    Fault {
+        #[serde(flatten)]
+        command: &'a Command,
+    },
+}
+
+/// Returns a JSON object with `ev` and the event's own fields. The event must have an [`event_name`].
+fn object_of(kind: &EventKind, node: Option<NodeId>, form: CommandForm) -> String {
+    match kind {
+        EventKind::Fact(Fact::RoleChanged { to, why, .. }) => {
+            json::text(&OtherLine::Role { role: *to, why: why.slug() })
+        }
+        EventKind::Fact(Fact::ConfigurationInUse { index, configuration }) => {
+            json::text(&OtherLine::Config { configuration, index: *index })
+        }
+        EventKind::Fault(command) => {
+            let object = json::text(&OtherLine::Fault { command });
+            match node {
+                // The line names its node already, and no name may be in an object twice.
+                Some(node) => object.replacen(&format!(r#","node":"{node}""#), "", 1),
+                None => object,
+            }
+        }
+        _ => json::with_commands(kind, form),
+    }
 }
 
 /// Returns the `ev` of an event's line; `None` if traces leave out this event.

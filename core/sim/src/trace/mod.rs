@@ -18,7 +18,6 @@
 
 pub mod parts;
 
-mod fields;
 mod line;
 
 use mini_raft_protocol::time::Micros;

@@ -3,28 +3,14 @@
 //! The format does not depend on the driver of the core. The simulator uses these parts for its traces. A real server,
 //! which has other commands, uses them for the lines of its own events.
 
-use mini_raft_protocol::{Body, Configuration, Entry, Message, NodeId, Term};
+use mini_raft_protocol::{Body, Configuration, Entry, Message, Term};
 use serde::Serialize;
 
-use super::line::Line;
-use crate::cluster::EventKind;
+pub use super::line::add_event;
 use crate::cluster::event::MessageKind;
 use crate::cluster::event_json::message;
 use crate::json;
 pub use crate::json::CommandForm;
-
-/// Adds an event to a JSON object that already has fields: `ev`, the node and its term, and the event's own fields.
-/// Returns false and adds nothing if traces leave out this event.
-pub fn add_event(
-    out: &mut String,
-    node: Option<(NodeId, Term)>,
-    kind: &EventKind,
-    command: CommandForm,
-) -> bool {
-    let Some(line) = Line::of(node, kind) else { return false };
-    add_fields(out, &json::with_commands(&line, command));
-    true
-}
 
 /// Adds a message to a JSON object that already has fields: `kind`, `msg_term` and the message's own fields.
 pub fn add_message(out: &mut String, message: &Message, command: CommandForm) {

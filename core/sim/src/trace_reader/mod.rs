@@ -113,13 +113,11 @@ impl Reader {
     }
 
     /// The state of the nodes after the last line.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn world(&self) -> &World {
         &self.world
     }
 
     /// Cuts or heals one direction of a link from now on, unless it is so already.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn set_cut(&mut self, from: NodeId, to: NodeId, is_cut: bool) {
         if self.world.network().link(from, to).is_none_or(|link| link.cut == is_cut) {
             return;
@@ -135,7 +133,6 @@ impl Reader {
     }
 
     /// Makes a node untracked from now on. A caller that skips a line of the node must call this.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn lose_track_of(&mut self, id: NodeId) {
         if let Some(machine) = self.world.machine(id)
             && !machine.is_untracked()

@@ -5,6 +5,7 @@
 //! without any hint where to search. These tests run each seed again: without the rule, the run fails as before, and
 //! with all rules, nothing is wrong.
 
+use mini_raft_core::swarm::{Exercise, examine};
 use mini_raft_tests::mutants::{Row, rows};
 use mini_raft_tests::search::filter_map;
 
@@ -28,7 +29,7 @@ fn every_rule_left_out_is_found_where_the_table_says() {
         let seed = seed.filter(|seed| *seed < SEEDS_MAX);
         let Some(seed) = seed else { return Some(format!("{rule} is not found in {SEEDS_MAX} runs")) };
         let rule: Rule = rule.parse().expect("a rule");
-        let finding = failure_for_lack_of(rule, &scenario_without(rule, seed));
+        let finding = unmask(rule, &scenario_without(rule, seed));
         let found = finding.map_or("nothing", |finding| finding.wrong.name());
         (found != wrong).then(|| format!("without {rule}, seed {seed} shows {found}, not {wrong}"))
     });

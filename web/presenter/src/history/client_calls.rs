@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use mini_raft_core::check::{Checks, Property};
+use mini_raft_core::check::Property;
 use mini_raft_core::kv::{ClientId, Op, Outcome};
 use mini_raft_core::raft::NodeId;
 use mini_raft_core::sim::event::ClientError;
@@ -52,7 +52,7 @@ pub struct Broken {
     /// The number of the event that reports it.
     pub event: u64,
     pub why: String,
-    /// For a read, values that it could have returned: see [`Call::add_expected`].
+    /// For a read, values that it could have returned.
     pub expected: Vec<Option<Arc<str>>>,
 }
 
@@ -93,8 +93,11 @@ impl Calls {
             EventKind::Violation(found) if found.property == Property::Linearizability.name() => {
                 let ends = self.calls.iter_mut().rev().filter_map(|call| call.end.as_mut());
                 if let Some(end) = ends.into_iter().find(|end| Some(end.at.event) == event.cause) {
-                    end.broken =
-                        Some(Broken { event: event.seq, why: found.detail.clone(), expected: Vec::new() });
+                    end.broken = Some(Broken {
+                        event: event.seq,
+                        why: found.detail.clone(),
+                        expected: found.expected.clone(),
+                    });
                 }
             }
             _ => {}
@@ -117,13 +120,6 @@ impl Calls {
 }
 
 impl Call {
-    /// Adds what a wrong read could have returned. No event has those values.
-    pub fn add_expected(&mut self, checks: &Checks) {
-        if let Some(CallEnd { at, broken: Some(broken), .. }) = &mut self.end {
-            broken.expected = checks.expected_values(at.event).to_vec();
-        }
-    }
-
     /// Returns the end of the operation, or its start while it is unfinished. A click on its bar leads there.
     pub fn moment(&self) -> EventTime {
         self.end.as_ref().map_or(self.began, |end| end.at)

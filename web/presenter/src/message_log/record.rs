@@ -128,8 +128,13 @@ impl Builder {
         for finding in log.report.findings.iter().filter(|finding| finding.line == line) {
             let accused = log.report.nodes.iter().position(|name| Some(name) == finding.node.as_ref());
             let nodes = accused.map(|node| NodeId(node as u32)).into_iter().collect();
-            let violation =
-                Violation { property: finding.rule, detail: finding.story(), indexes: Vec::new(), nodes };
+            let violation = Violation {
+                property: finding.rule,
+                detail: finding.story(),
+                indexes: Vec::new(),
+                nodes,
+                expected: Vec::new(),
+            };
             self.add(None, EventKind::Violation(violation));
         }
     }

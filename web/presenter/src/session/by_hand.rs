@@ -263,7 +263,7 @@ impl PageSession {
             past.seek(at, &mut Vec::new());
             player
                 .run
-                .edit(|branches, events| branches.try_act_in(past, branches.current().id, &commands, events))
+                .edit(|branches, events| branches.act_in(past, branches.current().id, &commands, events))
                 .map_err(Refused::Command)?;
             player.enter_branch(at);
         }

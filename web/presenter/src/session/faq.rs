@@ -4,7 +4,7 @@
 use mini_raft_core::sim::{Command, Target};
 use mini_raft_course::faq::{Control, Demonstration, Entry, entries};
 use mini_raft_course::parts::{Part, Parts};
-use mini_raft_sim::scenario_reader::Action;
+use mini_raft_sim::scenario::Action;
 
 use super::open::go_to_linked_moment;
 use super::player::Destination;

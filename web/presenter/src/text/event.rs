@@ -2,7 +2,6 @@
 
 use mini_raft_core::kv::{ClientId, Op, Outcome};
 use mini_raft_core::raft::{Index, NodeId, Term};
-use mini_raft_core::run::Run;
 use mini_raft_core::sim::command::{MessageFilter, TimerMove};
 use mini_raft_core::sim::event::{ClientAnswer, ClientError, MessageKind, SnapshotOrigin};
 use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
@@ -18,17 +17,7 @@ use crate::i18n::is_translated;
 use crate::msg::is_you;
 use crate::{t, tr, trn};
 
-/// Describes any past event of `run` in a sentence. Only the run knows why a step was impossible.
-pub(crate) fn event_in(run: &Run, happened: &Event) -> String {
-    if let EventKind::Skipped { step, .. } = happened.kind
-        && let Some(error) = run.step_error(happened.seq)
-    {
-        return because(brief_skipped(step), &refusal::of_command(error)).whole();
-    }
-    event(happened)
-}
-
-/// Describes an event in a sentence. If it may be a skipped step, use `event_in`, which translates the reason.
+/// Describes an event in a sentence.
 pub fn event(event: &Event) -> String {
     sentence(event).whole()
 }
@@ -126,7 +115,7 @@ fn sentence(event: &Event) -> Sentence {
         EventKind::Return { client, op: asked, result, served_by, .. } => {
             returned(request(client, asked), result, *served_by)
         }
-        EventKind::Skipped { step, why } => because(brief_skipped(*step), why),
+        EventKind::Skipped { step, why } => because(brief_skipped(*step), &refusal::of_skipped_step(*why)),
         EventKind::Violation(violation) => detailed(
             tr!("The guarantee “{property}” is violated", property = property(violation.property)),
             // The details of a violation exist only in English. In other languages, only the checks show them.

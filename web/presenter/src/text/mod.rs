@@ -48,7 +48,7 @@ mod message;
 mod names;
 mod sentence;
 
-pub(crate) use event::{brief_event, drop_reason, event_in};
+pub(crate) use event::{brief_event, drop_reason};
 pub use event::{command, event, outcome};
 pub(crate) use labels::finding;
 pub use literals::literals;

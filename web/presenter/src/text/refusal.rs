@@ -1,7 +1,7 @@
 //! Why a server or the simulator refuses something, as clauses. `core` says the same in English, for programs.
 
 use mini_raft_core::raft::{Refusal, TransferFailure};
-use mini_raft_core::sim::CommandError;
+use mini_raft_core::sim::{CommandError, SkipReason};
 
 use super::enumerated;
 use crate::tr;
@@ -33,6 +33,15 @@ pub(super) fn of_transfer(why: TransferFailure) -> String {
         TransferFailure::BadTarget => tr!("the target is not another voter, or it lost its disk"),
         TransferFailure::TookTooLong => tr!("the handover took longer than an election timeout"),
         TransferFailure::Superseded => tr!("another server was chosen in the meantime"),
+    }
+}
+
+/// Says why a step of a scenario did not take effect. A later refusal by a server stays English here: the event before
+/// this one tells it in the page's language.
+pub(super) fn of_skipped_step(why: SkipReason) -> String {
+    match why {
+        SkipReason::Impossible(error) => of_command(error),
+        _ => why.to_string(),
     }
 }
 
@@ -89,7 +98,7 @@ mod tests {
 
     /// Returns why the last of these commands is refused.
     fn refusal(sample: &TestRun, commands: &[Command]) -> String {
-        of_command(sample.run().clone().try_act(commands, &mut Vec::new()).unwrap_err())
+        of_command(sample.run().clone().act(commands, &mut Vec::new()).unwrap_err())
     }
 
     #[test]
@@ -158,7 +167,7 @@ mod tests {
         let mut events = Vec::new();
         let mut run = Run::new(Setup::default(), steps, &mut events);
         run.run_until(Micros(10), &mut events);
-        let sentence = text::event_in(&run, events.last().expect("the step has an event"));
+        let sentence = text::event(events.last().expect("the step has an event"));
         assert!(sentence.contains("¡node-2 is not paused!"), "{sentence}");
     }
 }

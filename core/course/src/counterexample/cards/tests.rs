@@ -3,8 +3,7 @@ use std::collections::BTreeMap;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::Event;
 use mini_raft_sim::judge::is_like;
-use mini_raft_sim::scenario::{Check, Scenario};
-use mini_raft_sim::scenario_reader;
+use mini_raft_sim::scenario::{self, Check, Scenario};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -64,7 +63,7 @@ impl Claim {
 fn read_checks(scenario: &Scenario, expectation: &Value) -> Vec<Check> {
     let mut file: Value = serde_json::from_str(&scenario.to_json()).expect("it is JSON");
     file["expect"] = json!([expectation]);
-    let read = scenario_reader::of_value(&file).unwrap_or_else(|wrong| panic!("{}: {wrong}", scenario.name));
+    let read = scenario::of_value(&file).unwrap_or_else(|wrong| panic!("{}: {wrong}", scenario.name));
     read.expect.into_iter().flat_map(|expect| expect.checks).collect()
 }
 

@@ -17,6 +17,7 @@ use mini_raft_protocol::{Index, NodeId};
 
 use super::property::Property;
 use super::report::EventViolations;
+use crate::cluster::event::Violation;
 use crate::cluster::event::{ClientError, Event, EventKind};
 use crate::kv::{ClientId, Op, Outcome};
 
@@ -118,8 +119,14 @@ impl Histories {
             Judgement::Undecided => self.undecided += 1,
             Judgement::Impossible { why, expected } => {
                 let (nodes, indexes) = served_by.unzip();
-                report.broken(Property::Linearizability, why, indexes, nodes);
-                report.note_expected(expected);
+                let violation = Violation {
+                    property: Property::Linearizability.name(),
+                    detail: why,
+                    indexes: indexes.into_iter().collect(),
+                    nodes: nodes.into_iter().collect(),
+                    expected,
+                };
+                report.add(Property::Linearizability, violation);
             }
         }
     }

@@ -54,7 +54,7 @@ fn operations_through_a_follower() {
     ];
     assert_eq!(results(&lab), expected.map(Ok));
     let client = lab.world.clients().next().expect("it came with its first request");
-    assert_eq!((client.believed_leader(), client.requests()), (Some(leader), 7));
+    assert_eq!((client.believed_leader, client.requests()), (Some(leader), 7));
     let served_by = |kind: &EventKind| match kind {
         EventKind::Return { op, served_by, .. } => {
             Some((matches!(op, Op::Get { .. }), served_by.map(|(node, _)| node)))
@@ -177,7 +177,6 @@ fn an_accepted_request_without_an_answer_ends_as_unknown() {
 
 /// A client never reports a request as rejected if one of its messages was duplicated: one copy of a request may be
 /// refused and the other accepted, and a duplicated refusal may arrive after the server has accepted the next attempt.
-/// Regression: a second copy of a refusal ended a request whose next attempt could still succeed.
 #[test]
 fn a_request_with_a_doubled_message_is_never_certainly_rejected() {
     for doubled in [MessageKind::ClientRequest, MessageKind::ClientReply] {

@@ -65,7 +65,7 @@ impl Lab {
         let (events, next_at) = (self.events.len(), self.world.next_at());
         let why = self.world.command(&command, &mut self.events).expect_err("a command without a target");
         assert_eq!((events, next_at), (self.events.len(), self.world.next_at()));
-        why
+        why.to_string()
     }
 
     pub(super) fn machine(&self, id: NodeId) -> &Machine {

@@ -1,7 +1,6 @@
 //! Saves all branches of a run as text, and restores them by playing their journals again.
 //!
-//! Only the page uses this, so it is hidden from the documentation: the methods and the text are not promised, and any
-//! version may change them.
+//! The text is for the bookmarks of one tab. Any version may change its form.
 
 use mini_raft_protocol::time::Micros;
 use serde::{Deserialize, Serialize};
@@ -12,7 +11,7 @@ use super::{Branch, BranchId, BranchState, Branches, Origin};
 use crate::checked_run::{Deed, JournalStep, Run, StepOrigin};
 use crate::cluster::{Command, Setup};
 use crate::json;
-use crate::scenario::read::Bounds;
+use crate::scenario::Bounds;
 use crate::scenario::{Scenario, Step, fields, limits, read_step};
 use crate::timeline::Timeline;
 
@@ -73,7 +72,6 @@ struct SavedCommand(String);
 impl Branches {
     /// Returns the text from which [`Branches::restore`] makes the same branches. It is for keeping a run for a short
     /// time: another version may be unable to read it.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn save(&self) -> String {
         json::text(&SavedBranches {
             current: SavedBranch::of(&self.present),
@@ -89,7 +87,6 @@ impl Branches {
     ///
     /// The present branch ends early after `events_max` events, and the others share as many. A branch that ends early
     /// keeps its later steps.
-    #[doc(hidden)] // For the page only; not promised.
     pub fn restore(&self, setup: &Setup, text: &str, events_max: u64) -> Option<Restoration> {
         let saved: SavedBranches = serde_json::from_str(text).ok()?;
         let start = &self.timeline().old[0];

@@ -92,7 +92,8 @@ impl Actor {
                 }
                 Answer::ProposalRefused { .. }
                 | Answer::ProposalUnknown { .. }
-                | Answer::ReadRefused { .. } => self.answer(answer),
+                | Answer::ReadRefused { .. }
+                | Answer::TransferEnded { .. } => self.answer(answer),
             }
         }
         if self.committed.entries.len() > self.limits.feed_backlog {

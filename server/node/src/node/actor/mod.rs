@@ -409,6 +409,7 @@ impl Actor {
                     waiter.tell(Err(Rejection::Refused(refusal)));
                 }
             }
+            Answer::TransferEnded { to, failure } => self.note_end_of_transfer(to, failure),
         }
     }
 

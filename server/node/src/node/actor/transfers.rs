@@ -11,7 +11,7 @@
 use std::collections::BTreeSet;
 
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Input, NodeId, Progress, Refusal, RoleName, Term};
+use mini_raft_protocol::{Input, NodeId, Progress, Refusal, RoleName, Term, TransferFailure};
 
 use super::Actor;
 use crate::node::handle::request::{Rejection, Responder};
@@ -34,11 +34,13 @@ pub(super) struct Transfer {
     asked: BTreeSet<NodeId>,
     /// A TimeoutNow cannot be taken back: a paused node acts on it when it resumes.
     has_sent_timeout_now: bool,
+    /// Why Raft refused or gave up the last attempt for this request.
+    aborted: Option<TransferFailure>,
 }
 
 impl Transfer {
     fn to(wanted: Option<NodeId>) -> Transfer {
-        Transfer { wanted, asked: BTreeSet::new(), has_sent_timeout_now: false }
+        Transfer { wanted, asked: BTreeSet::new(), has_sent_timeout_now: false, aborted: None }
     }
 
     /// The answer if this node gives the transfer up.
@@ -130,6 +132,15 @@ impl Actor {
         for (transfer, _) in &mut self.waiting.transfers {
             if transfer.wanted.is_none_or(|wanted| wanted == to) {
                 transfer.has_sent_timeout_now = true;
+            }
+        }
+    }
+
+    /// Notes how an attempt to hand leadership to this node has ended.
+    pub(super) fn note_end_of_transfer(&mut self, to: NodeId, failure: Option<TransferFailure>) {
+        for (transfer, _) in &mut self.waiting.transfers {
+            if transfer.wanted.is_none_or(|wanted| wanted == to) {
+                transfer.aborted = failure;
             }
         }
     }
@@ -229,16 +240,17 @@ impl Actor {
 fn outcome(transfer: &Transfer, seen: LeaderSeen) -> Option<Transferred> {
     let wanted = transfer.wanted;
     let why_failed = if seen.role == RoleName::Leader {
-        match seen.transferring_to {
-            Some(to) if wanted.is_none_or(|wanted| wanted == to) => return None,
-            Some(to) => format!("a later request is transferring leadership to {to}"),
-            None => {
-                let whom = wanted.map_or("each node that was asked".to_owned(), |wanted| wanted.to_string());
-                format!(
-                    "leadership stayed here: {whom} did not answer, did not get the whole log in time, has a slow or full disk, \
-                     or lost its disk and its vote"
-                )
+        let whom = wanted.map_or("each node that was asked".to_owned(), |wanted| wanted.to_string());
+        match (seen.transferring_to, transfer.aborted) {
+            (Some(to), _) if wanted.is_none_or(|wanted| wanted == to) => return None,
+            // A target without a vote is refused before Raft is asked, so only this reason is left.
+            (_, Some(TransferFailure::BadTarget)) => {
+                format!("leadership stayed here: {whom} lost its disk, and with it its vote")
             }
+            (Some(to), _) => format!("a later request is transferring leadership to {to}"),
+            (None, _) => format!(
+                "leadership stayed here: {whom} did not answer, did not get the whole log in time, or has a slow or full disk"
+            ),
         }
     } else {
         let leader = seen.leader?;
@@ -291,5 +303,17 @@ mod tests {
     fn a_transfer_fails_if_the_leader_abandons_it_or_begins_another() {
         assert!(has_failed(outcome(&Transfer::to(Some(ONE)), leading(None))));
         assert!(has_failed(outcome(&Transfer::to(Some(ONE)), leading(Some(TWO)))));
+    }
+
+    /// This holds even while an earlier transfer to another node goes on.
+    #[test]
+    fn a_lost_disk_is_named_only_if_raft_refuses_the_target() {
+        let names_lost_disk = |aborted, seen| {
+            let transfer = Transfer { aborted: Some(aborted), ..Transfer::to(Some(ONE)) };
+            matches!(outcome(&transfer, seen), Some(Err(Rejection::TransferFailed(why))) if why.contains("lost its disk"))
+        };
+        assert!(names_lost_disk(TransferFailure::BadTarget, leading(None)));
+        assert!(names_lost_disk(TransferFailure::BadTarget, leading(Some(TWO))));
+        assert!(!names_lost_disk(TransferFailure::TookTooLong, leading(None)));
     }
 }

@@ -118,8 +118,7 @@ mod tests {
         let mut run = Run::new(scenario.setup.clone(), scenario.moments(), &mut events);
         run.run_until(scenario.until, &mut events);
         events.iter().for_each(|event| calls.observe(event));
-        let mut stale = calls.between(0, u64::MAX).nth(2).expect("it was looked at").clone();
-        stale.add_expected(run.checks());
-        assert_eq!(call_label(&stale), "k: old, not new");
+        let stale = calls.between(0, u64::MAX).nth(2).expect("it was looked at");
+        assert_eq!(call_label(stale), "k: old, not new");
     }
 }

@@ -171,9 +171,6 @@ fn labelled_diagram(session: &PageSession, window: DiagramWindow) -> DiagramView
         }
     }
     view.wordings = wordings(&view.arrows, session);
-    for call in &mut view.calls {
-        call.add_expected(session.run().present().checks());
-    }
     view
 }
 

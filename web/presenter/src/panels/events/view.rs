@@ -1,7 +1,6 @@
 //! The view model of the list of events: the latest events that match the user's filter.
 
 use mini_raft_core::raft::Fact;
-use mini_raft_core::run::Run;
 use mini_raft_core::sim::{Event, EventKind};
 
 use crate::history::event_filter::is_listed;
@@ -48,20 +47,16 @@ fn lines<'a>(
     let first = past.events.front().map_or(0, |event| event.seq);
     let older = remembered.rev().filter(|event| event.seq < first);
     let newest_first = past.events.iter().rev().chain(older);
-    newest_first
-        .filter(|event| is_listed(event, filter))
-        .take(LINES_MAX)
-        .map(|event| line(past.run, event))
-        .collect()
+    newest_first.filter(|event| is_listed(event, filter)).take(LINES_MAX).map(line).collect()
 }
 
-fn line(run: &Run, event: &Event) -> EventLine {
+fn line(event: &Event) -> EventLine {
     EventLine {
         event: event.seq,
         at_us: event.at.0,
         term: event.node.map(|_| event.term.0),
         tone: tone(&event.kind),
-        text: text::event_in(run, event),
+        text: text::event(event),
     }
 }
 

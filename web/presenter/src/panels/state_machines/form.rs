@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use mini_raft_core::kv::Op;
-use mini_raft_sim::scenario_reader::Action;
+use mini_raft_sim::scenario::Action;
 
 use crate::t;
 

@@ -159,7 +159,7 @@ impl PageSession {
                 draft.seek(at, events);
             }
         }
-        draft.try_act(commands, events).map_err(of_command)?;
+        draft.act(commands, events).map_err(of_command)?;
         if has_scripted_client && !self.shows_lesson() {
             play_scenario::stop_client(draft);
         }

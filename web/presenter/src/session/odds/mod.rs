@@ -111,7 +111,7 @@ impl OddsState {
         // Undo returns to the branch that is on the screen now.
         let branch = player.run.branches().current().id;
         let left = player.run.timeline().clone();
-        match player.run.edit(|branches, events| branches.try_act_in(past, branch, &commands, events)) {
+        match player.run.edit(|branches, events| branches.act_in(past, branch, &commands, events)) {
             Ok(()) => {
                 player.enter_other_past(&left);
                 player.set_playing(true);

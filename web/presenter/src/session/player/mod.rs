@@ -243,7 +243,7 @@ impl Player {
     pub(super) fn execute(&mut self, commands: &[Command]) -> Result<bool, CommandError> {
         let mut draft = self.run.branches().draft();
         let mut events = Vec::new();
-        draft.try_act(commands, &mut events)?;
+        draft.act(commands, &mut events)?;
         Ok(self.commit(draft, events))
     }
 
@@ -331,7 +331,7 @@ impl Player {
         let is_hidden = self.run.is_by_hand() && only_steers_move(last);
         // An important event, such as a crash or a new leader, has a sentence already.
         if !is_hidden && !self.announcer.has_news_of(last.seq) {
-            self.announcer.say(text::event_in(self.run.present(), last));
+            self.announcer.say(text::event(last));
         }
     }
 

@@ -115,7 +115,7 @@ impl SelectionState {
             SelectionMsg::StepEvent(direction) => {
                 let event = self.step_to(direction, player, |event| is_listed(event, filter));
                 if let Some(event) = event.and_then(|event| player.run.past().event(event)) {
-                    player.announcer.say(text::event_in(player.run.present(), event));
+                    player.announcer.say(text::event(event));
                 }
             }
         }

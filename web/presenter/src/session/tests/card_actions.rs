@@ -4,7 +4,7 @@ use mini_raft_core::raft::{EntryId, Index, RoleName};
 use mini_raft_core::sim::{Endpoint, Machine, Target, World};
 use mini_raft_course::attempt::{Action, Attempt, cuts};
 use mini_raft_course::parts::Part;
-use mini_raft_sim::scenario_reader;
+use mini_raft_sim::scenario;
 use mini_raft_sim::servers::{log_of, running};
 
 use super::fake_browser::Tab;
@@ -72,7 +72,7 @@ fn has_control(session: &PageSession, msg: &ClusterMsg) -> bool {
         }
         ClusterMsg::HealAll => session.may_cut_links() && cuts(world).contains(&true),
         ClusterMsg::Request { to, .. } => {
-            let action = scenario_reader::Action::of(&commands(msg, world)[0]);
+            let action = scenario::Action::of(&commands(msg, world)[0]);
             let has_options = to.is_none() || parts.has(Part::RequestOptions);
             session.course.offers_form() && parts.has(Part::of_action(action)) && has_options
         }

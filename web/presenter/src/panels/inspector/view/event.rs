@@ -53,11 +53,7 @@ pub(super) fn view(past: Past, seq: u64) -> Option<InspectorView> {
             None => format!("At {}", text::moment(event.at)),
         },
         term: event.node.map(|_| event.term.0),
-        why: Some(Why {
-            question: text::event_in(past.run, event),
-            rule: rule(past, event),
-            ..Why::default()
-        }),
+        why: Some(Why { question: text::event(event), rule: rule(past, event), ..Why::default() }),
         sections,
         chain: Some(chain_view(past, event)),
         ..InspectorView::default()
