@@ -323,7 +323,7 @@ install-test: ## Test `cargo install --git` of both programs, and a packed progr
 	scripts/install-test.sh
 
 .PHONY: update-test
-update-test: ## Build the releases, and update a cluster of each node by node while it serves (OLD=FILE: use that program)
+update-test: ## Build the previous release, and update a cluster of it node by node while it serves (OLD=FILE: use that program)
 	@scripts/setup.sh rust
 	scripts/update-test.sh $(if $(OLD),"$(OLD)")
 

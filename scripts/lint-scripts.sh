@@ -17,8 +17,8 @@ has() {
 }
 
 version=$(sed -n 's/^version = "\(.*\)"$/\1/p' Cargo.toml)
-if grep -q "^releases=(.*=${version}[ )]" scripts/update-test.sh; then
-    echo "a release in scripts/update-test.sh has the version $version already: raise it in Cargo.toml" >&2
+if grep -q "^previous=.*=${version}\$" scripts/update-test.sh; then
+    echo "the previous release in scripts/update-test.sh has the version $version already: raise it in Cargo.toml" >&2
     exit 1
 fi
 

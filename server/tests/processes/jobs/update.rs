@@ -1,17 +1,15 @@
-//! "Update the program": a cluster of a release becomes one of this version while it serves.
+//! "Update the program": a cluster of the previous release becomes one of this version while it serves.
 //!
-//! `MINI_RAFT_OLD_PROGRAM` names a build of it. `make update-test` builds each release, and runs these tests.
+//! `MINI_RAFT_OLD_PROGRAM` names a build of it. `make update-test` builds that release, and runs these tests.
 
 use std::fs;
-use std::process::Output;
 
 use mini_raft_node::client::NodeStatus;
 use serde_json::Value;
 
 use super::site::MACHINES;
-use super::writer::Acknowledged;
 use super::{Site, Writer, manual};
-use crate::fixture::{eventually, stderr, stdout, until};
+use crate::fixture::{eventually, stdout, until};
 
 /// The old program, in the operator's directory.
 const OLD: &str = "./old-mini-raft";
@@ -20,7 +18,7 @@ const PEERS: &str =
     "--peers node-0=http://10.0.0.1:8000,node-1=http://10.0.0.2:8000,node-2=http://10.0.0.3:8000";
 /// The machine on which the operator types.
 const DESK: &str = MACHINES[0];
-/// The machines to which the manual adds a node, and moves one.
+/// The machines of the nodes that join.
 const FOURTH: &str = "10.0.0.4";
 const FIFTH: &str = "10.0.0.5";
 
@@ -58,6 +56,10 @@ impl Cluster {
         let is_same = site.run(DESK, &format!("cmp {OLD} \"$(command -v {NEW})\"")).status.success();
         assert!(!is_same, "this is not the old program");
         site.done(DESK, &format!("{OLD} secret peer-secret && {OLD} secret client-token"));
+        // Both programs must find the same secret in a file to which an editor has added something.
+        let file = site.path(DESK, "peer-secret");
+        let secret = fs::read_to_string(&file).expect("a text");
+        fs::write(file, format!("\u{feff}{} \r\n", secret.trim())).expect("a file");
         for (number, machine) in MACHINES.iter().enumerate() {
             site.start(machine, &format!("{} --new-cluster", node_command(OLD, number)));
         }
@@ -184,61 +186,6 @@ impl Cluster {
         self.assert_equal(&MACHINES);
     }
 
-    /// Runs a node with this command until it logs these words, and ends it.
-    fn fails_to_start(&mut self, machine: &str, command: &str, words: &str) {
-        let has_run = self.site.nodes.log_file(machine).exists();
-        let before = if has_run { self.site.nodes.log(machine).len() } else { 0 };
-        self.site.start(machine, command);
-        until(&format!("{words:?} on {machine}"), || self.site.nodes.log(machine)[before..].contains(words));
-        self.site.nodes.discard(machine);
-    }
-
-    /// Runs a command while this node leads.
-    fn run_under(&mut self, leader: usize, command: &str) -> Output {
-        eventually("a term that lasts", || {
-            self.lead(leader);
-            let before = self.status(leader);
-            let output = self.site.run(DESK, command);
-            let after = self.status(leader);
-            (before.is_leader() && after.is_leader() && after.term == before.term).then_some(output)
-        })
-    }
-
-    /// Checks that a command fails with these words while this node leads.
-    fn assert_refused_under(&mut self, leader: usize, command: &str, words: &str) {
-        let output = self.run_under(leader, command);
-        assert!(!output.status.success() && stderr(&output).contains(words), "{command}: {output:?}");
-    }
-
-    /// Tries to add a node through each member under each leader, and to move `node-1`, which must be new.
-    fn assert_nodes_cannot_join_or_move(&mut self) {
-        let ([join], [moved]) = (manual::job("Add a node"), manual::job("Move a node"));
-        for leader in 0..3 {
-            self.lead(leader);
-            for member in MACHINES {
-                let join = join.replace("--join http://10.0.0.1:", &format!("--join http://{member}:"));
-                self.fails_to_start(FOURTH, &join, "update all members first");
-            }
-        }
-        self.stop(1);
-        let [here, there] = [MACHINES[1], FIFTH].map(|machine| self.site.path(machine, "/var/lib/mini-raft"));
-        fs::rename(&here, &there).expect("the directory moves");
-        self.fails_to_start(FIFTH, &moved, "older version");
-        fs::rename(there, here).expect("the directory moves back");
-        self.start(1, NEW);
-        assert_eq!(self.status(1).voters, ["node-0", "node-1", "node-2"]);
-        self.assert_equal(&MACHINES);
-    }
-
-    /// Makes the first node of a new cluster from a backup or a directory, and checks that it has these writes.
-    fn assert_recovers(&mut self, source: &str, machine: &str, writes: &Acknowledged) {
-        self.site.done(machine, &format!("{NEW} recover {source} --data /var/lib/mini-raft"));
-        let peers = format!("--peers node-0=http://{machine}:8000");
-        self.site.start(machine, &node_command(NEW, 0).replace(PEERS, &peers));
-        writes.assert_kept(self.site.client(&[machine]));
-        self.site.nodes.kill(machine);
-    }
-
     fn finish(mut self, machines: &[&str]) {
         self.writer.assert_none_refused();
         self.writer.finish(self.site.client(machines));
@@ -246,7 +193,7 @@ impl Cluster {
 }
 
 #[test]
-#[ignore = "needs a build of a release: run `make update-test`"]
+#[ignore = "needs a build of the previous release: run `make update-test`"]
 fn an_old_cluster_is_updated_node_by_node_and_loses_no_write() {
     let mut cluster = Cluster::of_old_program();
     cluster.assert_works();
@@ -286,83 +233,8 @@ fn an_old_cluster_is_updated_node_by_node_and_loses_no_write() {
 }
 
 #[test]
-#[ignore = "needs a build of the release 09daaf4: run `make update-test`"]
-fn with_09daaf4_a_mixed_cluster_refuses_joins_and_moves_and_still_changes_its_voters() {
-    let mut cluster = Cluster::of_old_program();
-    cluster.update(1);
-    cluster.assert_nodes_cannot_join_or_move();
-
-    // A new leader that is removed hands leadership to an old node.
-    cluster.lead(1);
-    cluster.site.run(DESK, &format!("{NEW} members --remove node-1"));
-    cluster.site.until(MACHINES[0], "two voters", |status| status.voters.len() == 2);
-    cluster.writer.until_more();
-    cluster.site.until_done(DESK, &format!("{NEW} members --add node-1"));
-
-    cluster.update(0);
-    cluster.assert_nodes_cannot_join_or_move();
-    cluster.catch_up_by_snapshot(2);
-
-    // The refusals have left nothing behind that would stop the same command now.
-    cluster.update(2);
-    let [join] = manual::job("Add a node");
-    cluster.site.start(FOURTH, &join);
-    cluster.site.until(FOURTH, "four voters", |status| status.voters.len() == 4);
-    cluster.finish(&[FOURTH]);
-}
-
-#[test]
-#[ignore = "needs a build of the release 09daaf4: run `make update-test`"]
-fn with_09daaf4_backups_quotas_tokens_and_tls_work_in_a_mixed_cluster_or_say_why_not() {
-    let mut cluster = Cluster::of_old_program();
-    cluster.stop(0);
-    cluster.programs[0] = NEW;
-    let [authority, certificate, with_tls] = manual::job("Encrypt");
-    cluster.done(&format!("{authority} && {certificate}"));
-    cluster.fails_to_start(MACHINES[0], &with_tls, "does not speak TLS");
-    cluster.done("cp client-token two-tokens && mini-raft secret new-token");
-    let with_own_tokens = node_command(NEW, 0).replace("file client-token", "file two-tokens");
-    cluster.start_with(0, &format!("{with_own_tokens} --quota 1MiB"));
-
-    let pid = cluster.site.nodes.pid(MACHINES[0]).expect("it runs");
-    cluster.done(&format!("cat new-token >> two-tokens && kill -HUP {pid}"));
-    cluster.site.nodes.until_logged(MACHINES[0], "accepts two tokens");
-    let with_new_token = format!("{NEW} set k v --client-token-file new-token");
-    assert!(cluster.run_under(0, &with_new_token).status.success());
-    cluster.assert_refused_under(1, &with_new_token, "token");
-
-    // Only the leader's quota counts, and a follower takes what an old leader has accepted.
-    let too_much = format!("cat large large | {OLD} set larger --url http://10.0.0.2:8000");
-    cluster.assert_refused_under(0, &too_much, "quota");
-    assert!(cluster.run_under(1, &format!("{too_much} && {OLD} delete larger")).status.success());
-
-    let [backup] = manual::job("Back up");
-    let before = cluster.writer.acknowledged();
-    for machine in [MACHINES[0], MACHINES[1]] {
-        cluster.assert_refused_under(
-            1,
-            &format!("{backup} --url http://{machine}:8000"),
-            "cannot make backups",
-        );
-    }
-    for machine in [MACHINES[0], MACHINES[1]] {
-        let output = cluster.run_under(0, &format!("{backup} --url http://{machine}:8000"));
-        assert!(output.status.success(), "{machine}: {output:?}");
-    }
-    cluster.assert_recovers("kv.backup", "10.0.1.1", &before);
-
-    cluster.assert_equal(&MACHINES);
-    cluster.stop(2);
-    cluster.site.done(MACHINES[2], "cp -R /var/lib/mini-raft survivor");
-    cluster.assert_recovers("survivor", "10.0.1.2", &before);
-    cluster.start(2, OLD);
-    cluster.assert_equal(&MACHINES);
-    cluster.finish(&MACHINES);
-}
-
-#[test]
-#[ignore = "needs a build of a release after 09daaf4: run `make update-test`"]
-fn after_09daaf4_nodes_of_both_versions_join_a_mixed_cluster() {
+#[ignore = "needs a build of the previous release: run `make update-test`"]
+fn nodes_of_both_versions_join_a_mixed_cluster() {
     let mut cluster = Cluster::of_old_program();
     cluster.update(1);
     let [join] = manual::job("Add a node");
