@@ -15,7 +15,7 @@ use data_encoding::HEXLOWER;
 use mini_raft_cli::shell::shell_word;
 
 use super::mistakes::BadValue;
-use super::secret_text::SecretText;
+use super::secret_text::secret_in;
 use super::sources::Environment;
 use crate::platform::os;
 use crate::wire::Secret;
@@ -189,14 +189,9 @@ fn open(path: &Path, advice: &str) -> Result<SecretFile, BadValue> {
         return Err(BadValue::new(what, advice));
     }
     let file = fs::read(path).map_err(unreadable)?;
-    let SecretText { bytes, as_released } = SecretText::of(&file);
+    let bytes = secret_in(&file);
     let too_short =
         |error: TooShort| BadValue::new(format!("{}: {error}", path.display()), how_to_make(path));
-    let mut secret = Secret::new(&bytes).map_err(too_short)?;
-    if as_released != &*bytes {
-        // Nodes of the first release know only this form of the secret. It comes first, so that nodes can be updated
-        // one by one.
-        secret = Secret::new(as_released).map_err(too_short)?.or(secret);
-    }
-    Ok(SecretFile { secret, bytes: bytes.into_owned(), mode: os::mode(&metadata) })
+    let secret = Secret::new(&bytes).map_err(too_short)?;
+    Ok(SecretFile { secret, bytes, mode: os::mode(&metadata) })
 }

@@ -339,8 +339,6 @@ fn a_secret_file_must_be_long_enough_and_not_writable_by_others() {
     let plain = user.secret("plain", 0o600);
     let plain = user.settings(&with(&plain).split(' ').collect::<Vec<_>>());
     assert!(crate::wire::secret::same(&settings.secret, &plain.secret));
-    let released = Secret::new("\u{feff}a secret of the test \r\n".as_bytes()).expect("long enough");
-    assert!(crate::wire::secret::same(&released, &settings.secret), "the first release finds its secret too");
     assert_eq!(settings.warnings, [""; 0]);
     assert_eq!(plain.warnings, [""; 0]);
     let seen = user.secret("seen", 0o644);

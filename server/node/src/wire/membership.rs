@@ -1,8 +1,8 @@
 //! Requests about members and their addresses, and the replies: JSON, signed with the secret of the cluster.
 //!
 //! ```text
-//! number of codes | a code for each key of the secret | JSON
-//!        1        |               32 …                |
+//! number of codes |   codes  | JSON
+//!        1        | 32 each  |
 //! ```
 //! They belong to no session, because a node that is not a member yet must not begin one under the id that it asks for.
 //! So a request can be replayed, and must be harmless then. A reply cannot: it repeats the nonce of its request.
@@ -61,7 +61,7 @@ pub struct Applicant {
 #[derive(Serialize, Deserialize)]
 struct Envelope<T> {
     cluster: String,
-    /// Released versions send none, and ignore it.
+    /// `None` while the sender knows no identity.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     identity: Option<String>,
     nonce: Nonce,
@@ -141,9 +141,8 @@ impl MemberCodec {
         let envelope =
             Envelope { cluster: self.name(), identity: self.identity.get().cloned(), nonce, content };
         let json = serde_json::to_vec(&envelope).expect("texts and numbers are JSON");
-        let keys = self.secret.keys();
-        let mut bytes = vec![u8::try_from(keys).expect("a secret has one key or two")];
-        bytes.extend((0..keys).flat_map(|key| self.secret.code(key, &[kind, &json])));
+        let mut bytes = vec![1];
+        bytes.extend(self.secret.code(&[kind, &json]));
         bytes.extend(json);
         bytes
     }
@@ -154,17 +153,17 @@ impl MemberCodec {
         Ok((nonce, content))
     }
 
-    /// Decodes a request or a reply, if one of its codes was made with a key of this node's secret. The codes also
-    /// cover `kind`, so that a message of one kind cannot pass for another.
+    /// Decodes a request or a reply, if one of its codes was made with this node's secret. The codes also cover
+    /// `kind`, so that a message of one kind cannot pass for another.
     fn verify<T: DeserializeOwned>(&self, kind: &[u8], bytes: &[u8]) -> Result<Envelope<T>, Rejected> {
-        let (&keys, rest) = bytes.split_first().ok_or(Rejected::NotAuthentic)?;
-        // A secret has one key or two.
-        if keys > 2 {
+        let (&count, rest) = bytes.split_first().ok_or(Rejected::NotAuthentic)?;
+        // A node of 0.1.10 sends two codes if its secret's file has a byte-order mark or extra spaces.
+        if count > 2 {
             return Err(Rejected::NotAuthentic);
         }
         let (codes, json) =
-            rest.split_at_checked(usize::from(keys) * MAC_LENGTH).ok_or(Rejected::NotAuthentic)?;
-        if !codes.chunks(MAC_LENGTH).any(|code| self.secret.key_of(&[kind, json], code).is_some()) {
+            rest.split_at_checked(usize::from(count) * MAC_LENGTH).ok_or(Rejected::NotAuthentic)?;
+        if !codes.chunks(MAC_LENGTH).any(|code| self.secret.has_signed(&[kind, json], code)) {
             return Err(Rejected::NotAuthentic);
         }
         Ok(serde_json::from_slice(json).map_err(|error| BadMessage::Form(error.to_string()))?)
@@ -200,6 +199,14 @@ mod tests {
             assert_eq!(own.open_request(&changed), Err(Rejected::NotAuthentic), "byte {offset}");
             assert_eq!(own.open_request(&bytes[..offset]), Err(Rejected::NotAuthentic), "{offset} bytes");
         }
+    }
+
+    #[test]
+    fn one_right_code_of_two_is_enough() {
+        let own = codec("a", 1);
+        let with_one_code = own.request(NONCE, &MemberRequest::Identify);
+        let with_two_codes = [&[2][..], &[0; MAC_LENGTH], &with_one_code[1..]].concat();
+        assert_eq!(own.open_request(&with_two_codes), Ok((NONCE, MemberRequest::Identify)));
     }
 
     #[test]

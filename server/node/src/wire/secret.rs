@@ -13,16 +13,10 @@ pub(super) const MAC_LENGTH: usize = 32;
 
 /// A cluster's secret, ready to compute message authentication codes. `Debug` does not show it, and it cannot be read
 /// back.
-///
-/// It has a second key if the first release of this program reads a different secret from the same file. Frames are
-/// accepted with either key, and a hello is answered with the key that signed it.
 #[derive(Clone)]
 pub struct Secret {
-    keys: Vec<Hmac<Sha256>>,
+    key: Hmac<Sha256>,
 }
-
-/// The index of a key in a [`Secret`]. After the last key comes the first one again.
-pub(super) type KeyIndex = usize;
 
 /// Too few bytes for a secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -38,38 +32,26 @@ impl Secret {
         if bytes.len() < SECRET_MIN {
             return Err(TooShort { found: bytes.len() });
         }
-        Ok(Secret { keys: vec![Hmac::new_from_slice(bytes).expect("HMAC takes keys of any length")] })
-    }
-
-    /// Adds another secret, for peers that know only that one.
-    #[must_use]
-    pub fn or(mut self, other: Secret) -> Secret {
-        self.keys.extend(other.keys);
-        self
-    }
-
-    /// The number of keys.
-    pub(super) fn keys(&self) -> usize {
-        self.keys.len()
+        Ok(Secret { key: Hmac::new_from_slice(bytes).expect("HMAC takes keys of any length") })
     }
 
     /// Computes the code of the concatenated parts.
-    pub(super) fn code(&self, key: KeyIndex, parts: &[&[u8]]) -> [u8; MAC_LENGTH] {
-        mac(&self.keys[key % self.keys.len()], parts).finalize().into_bytes().into()
+    pub(super) fn code(&self, parts: &[&[u8]]) -> [u8; MAC_LENGTH] {
+        self.mac(parts).finalize().into_bytes().into()
     }
 
-    /// Returns the key that made this code of the parts; `None` if none did. The comparison takes constant time.
-    pub(super) fn key_of(&self, parts: &[&[u8]], code: &[u8]) -> Option<KeyIndex> {
-        self.keys.iter().position(|key| mac(key, parts).verify_slice(code).is_ok())
+    /// Whether this secret made this code of the parts. The comparison takes constant time.
+    pub(super) fn has_signed(&self, parts: &[&[u8]], code: &[u8]) -> bool {
+        self.mac(parts).verify_slice(code).is_ok()
     }
-}
 
-fn mac(key: &Hmac<Sha256>, parts: &[&[u8]]) -> Hmac<Sha256> {
-    let mut mac = key.clone();
-    for part in parts {
-        mac.update(part);
+    fn mac(&self, parts: &[&[u8]]) -> Hmac<Sha256> {
+        let mut mac = self.key.clone();
+        for part in parts {
+            mac.update(part);
+        }
+        mac
     }
-    mac
 }
 
 impl fmt::Debug for Secret {
@@ -78,10 +60,10 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// Whether a node with one secret accepts the first frame of a node with the other.
+/// Whether a node with one secret accepts the frames of a node with the other.
 #[cfg(all(test, unix))]
 pub(crate) fn same(one: &Secret, other: &Secret) -> bool {
-    one.key_of(&[b"test"], &other.code(0, &[b"test"])).is_some()
+    one.has_signed(&[b"test"], &other.code(&[b"test"]))
 }
 
 #[cfg(test)]
@@ -101,8 +83,9 @@ mod tests {
         let secret = Secret::new(&[0xaa; 131]).expect("long enough");
         let text = b"Test Using Larger Than Block-Size Key - Hash Key First";
         let expected = "60e431591ee0b67f0d8a26aacbf5b77f8e0bc6213728c5140546040f0ee37f54";
-        let code = secret.code(0, &[&text[..10], &text[10..]]);
+        let code = secret.code(&[&text[..10], &text[10..]]);
         assert_eq!(data_encoding::HEXLOWER.encode(&code), expected);
-        assert_eq!((secret.key_of(&[text], &code), secret.key_of(&[text], &code[..31])), (Some(0), None));
+        assert!(secret.has_signed(&[text], &code));
+        assert!(!secret.has_signed(&[text], &code[..31]));
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Mutex;
 use std::sync::PoisonError;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
 use data_encoding::BASE64URL_NOPAD;
@@ -14,7 +14,7 @@ use super::codec::{encode_json, encode_onto, room_for};
 use super::deframer::PREFIX;
 use super::frame::{ClusterId, FrameHeader, FrameKind};
 use super::hello::{Hello, HelloReply};
-use super::secret::{KeyIndex, Secret};
+use super::secret::Secret;
 use super::verify::{Rejected, Verified, verify_reply};
 
 /// Identifies one run of one node: drawn at random when the node starts, and never 0.
@@ -69,8 +69,6 @@ pub struct Signer {
     identity: PeerIdentity,
     to: NodeId,
     ticket: Mutex<SessionInfo>,
-    /// The key of the next hello.
-    hello_key: AtomicUsize,
     counter: AtomicU64,
 }
 
@@ -79,46 +77,41 @@ pub struct Signer {
 struct SessionInfo {
     receiver: BootId,
     session: u64,
-    key: KeyIndex,
+}
+
+impl SessionInfo {
+    /// No session, as in a hello.
+    const NONE: SessionInfo = SessionInfo { receiver: BootId::NONE, session: 0 };
 }
 
 impl Signer {
     /// Creates a signer for frames to `to`. Only hellos are of use before the peer has answered one.
     pub fn new(identity: PeerIdentity, to: NodeId) -> Signer {
-        let ticket = Mutex::new(SessionInfo { receiver: BootId::NONE, session: 0, key: 0 });
-        Signer { identity, to, ticket, hello_key: AtomicUsize::new(0), counter: AtomicU64::new(0) }
+        Signer { identity, to, ticket: Mutex::new(SessionInfo::NONE), counter: AtomicU64::new(0) }
     }
 
     /// Makes the hello that begins a session. Send it at the start, and again when the peer answers
     /// [`Rejected::Stale`].
     pub fn hello(&self, hello: &Hello) -> SignedFrame {
-        let key = self.hello_key.load(Ordering::Relaxed);
-        let header =
-            self.header(FrameKind::Hello, SessionInfo { receiver: BootId::NONE, session: 0, key }, 0);
-        sign(&self.identity, key, &header, 0, |bytes| [bytes, hello.encode()].concat())
-    }
-
-    /// Takes the secret's other key, if it has two, for the next hello: the peer does not know the key of the last one.
-    pub fn use_next_key(&self) {
-        self.hello_key.fetch_add(1, Ordering::Relaxed);
+        let header = self.header(FrameKind::Hello, SessionInfo::NONE, 0);
+        sign(&self.identity, &header, 0, |bytes| [bytes, hello.encode()].concat())
     }
 
     /// Accepts the peer's answer to `hello`, which comes as a frame. From now on frames belong to the new session. A
     /// refusal is accepted too: the caller decides what to do about it.
     pub fn accept(&self, hello: &Hello, reply: &[u8]) -> Result<HelloReply, Rejected> {
-        let (reply, key) = verify_reply(&self.identity, self.to, hello, reply)?;
-        self.hello_key.store(key, Ordering::Relaxed);
+        let reply = self.verify(hello, reply)?;
         let mut ticket = self.ticket.lock().unwrap_or_else(PoisonError::into_inner);
         // Two hellos may be in progress: the peer will accept frames of the later session.
         if ticket.receiver != reply.boot || ticket.session < reply.session {
-            *ticket = SessionInfo { receiver: reply.boot, session: reply.session, key };
+            *ticket = SessionInfo { receiver: reply.boot, session: reply.session };
         }
         Ok(reply)
     }
 
     /// Like [`accept`](Self::accept), but the current session goes on.
     pub fn verify(&self, hello: &Hello, reply: &[u8]) -> Result<HelloReply, Rejected> {
-        Ok(verify_reply(&self.identity, self.to, hello, reply)?.0)
+        verify_reply(&self.identity, self.to, hello, reply)
     }
 
     /// Returns the counter for the next frame, each one only once. It identifies a frame before the frame is made.
@@ -134,8 +127,8 @@ impl Signer {
     /// Like [`message`](Self::message), with a counter from [`next_counter`](Self::next_counter), which must be used
     /// only once.
     pub fn message_numbered(&self, message: &Message, counter: u64) -> SignedFrame {
-        let (header, key) = self.header_of(FrameKind::Message, counter);
-        sign(&self.identity, key, &header, room_for(message), |bytes| encode_onto(bytes, message))
+        let header = self.header_of(FrameKind::Message, counter);
+        sign(&self.identity, &header, room_for(message), |bytes| encode_onto(bytes, message))
     }
 
     /// Encodes a message as JSON, with its signature beside it.
@@ -153,17 +146,17 @@ impl Signer {
     /// Makes a signature as base64url: a header, and the MAC over the header and a body that is sent separately.
     fn sign_detached(&self, kind: FrameKind, body: &[u8]) -> String {
         let mut signature = Vec::new();
-        let (header, key) = self.header_of(kind, self.next_counter());
+        let header = self.header_of(kind, self.next_counter());
         header.write(&self.identity.branch.name_of(&self.identity.cluster), &mut signature);
-        let code = self.identity.secret.code(key, &[&signature, body]);
+        let code = self.identity.secret.code(&[&signature, body]);
         signature.extend_from_slice(&code);
         BASE64URL_NOPAD.encode(&signature)
     }
 
-    /// The header of a frame in the current session, and the key for it.
-    fn header_of(&self, kind: FrameKind, counter: u64) -> (FrameHeader, KeyIndex) {
+    /// The header of a frame in the current session.
+    fn header_of(&self, kind: FrameKind, counter: u64) -> FrameHeader {
         let ticket = *self.ticket.lock().unwrap_or_else(PoisonError::into_inner);
-        (self.header(kind, ticket, counter), ticket.key)
+        self.header(kind, ticket, counter)
     }
 
     fn header(&self, kind: FrameKind, ticket: SessionInfo, counter: u64) -> FrameHeader {
@@ -179,7 +172,7 @@ impl Signer {
     }
 }
 
-/// Signs the answer to a hello, with the key of the hello.
+/// Signs the answer to a hello.
 pub(super) fn sign_reply(identity: &PeerIdentity, hello: &Verified, reply: &HelloReply) -> SignedFrame {
     let header = FrameHeader {
         from: identity.id,
@@ -190,14 +183,13 @@ pub(super) fn sign_reply(identity: &PeerIdentity, hello: &Verified, reply: &Hell
         counter: 0,
         kind: FrameHeader::kind(FrameKind::HelloReply),
     };
-    sign(identity, hello.key, &header, 0, |bytes| [bytes, reply.encode()].concat())
+    sign(identity, &header, 0, |bytes| [bytes, reply.encode()].concat())
 }
 
 /// Makes a frame: its length, the header, what `body` appends, and the MAC. `room` is about how many bytes the body
 /// takes.
 fn sign(
     identity: &PeerIdentity,
-    key: KeyIndex,
     header: &FrameHeader,
     room: usize,
     body: impl FnOnce(Vec<u8>) -> Vec<u8>,
@@ -208,7 +200,7 @@ fn sign(
     bytes.extend_from_slice(&[0; PREFIX]);
     header.write(&identity.branch.name_of(&identity.cluster), &mut bytes);
     let mut bytes = body(bytes);
-    let code = identity.secret.code(key, &[&bytes[PREFIX..]]);
+    let code = identity.secret.code(&[&bytes[PREFIX..]]);
     bytes.extend_from_slice(&code);
     let length = u32::try_from(bytes.len() - PREFIX).expect("a frame has far less than 4 GiB");
     bytes[..PREFIX].copy_from_slice(&length.to_be_bytes());

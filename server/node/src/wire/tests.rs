@@ -315,35 +315,3 @@ proptest! {
         prop_assert!([401, 412].contains(&refusal(&verifier, &tail).status()));
     }
 }
-
-/// While a cluster is updated, some nodes know only the secret that the first release reads from the file.
-#[test]
-fn nodes_understand_each_other_if_they_share_one_of_two_keys() {
-    let secret = |text: &str| Secret::new(text.as_bytes()).expect("long enough");
-    let both = || secret("a secret of the lab ").or(secret("a secret of the lab"));
-    for known in ["a secret of the lab ", "a secret of the lab"] {
-        for (from, to) in [(both(), secret(known)), (secret(known), both())] {
-            let signer =
-                Signer::new(PeerIdentity { secret: from, ..identity(NodeId(0), BootId(10)) }, NodeId(1));
-            let verifier = Verifier::new(PeerIdentity { secret: to, ..identity(NodeId(1), BootId(20)) });
-            let hello = hello(1);
-            let frame = signer.hello(&hello).frame();
-            let frame = match verifier.open(&frame) {
-                Err(Rejected::NotAuthentic) => {
-                    signer.use_next_key();
-                    signer.hello(&hello).frame()
-                }
-                _ => frame,
-            };
-            // A peer that is still starting understands it, and does not answer yet.
-            verifier.open(&frame).expect("one of two keys");
-            let frame = signer.hello(&hello).frame();
-            let opened = verifier.open(&frame).expect("a hello with the same key");
-            let reply = verifier.reply(&opened, &hello, HelloAnswer::default()).frame();
-            signer.accept(&hello, &reply).expect("an answer");
-            verifier.verify_stream(&signer.stream()).expect("a stream");
-            verifier.open(&signer.message(&message(0, 1)).frame()).expect("a message");
-            verifier.open(&signer.hello(&hello).frame()).expect("a hello with the key that the peer knows");
-        }
-    }
-}

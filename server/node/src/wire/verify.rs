@@ -10,7 +10,6 @@ use super::codec::{BadMessage, decode, decode_json};
 use super::frame::{FrameHeader, FrameKind, NoFrame, UnverifiedFrame, WIRE_VERSION, parse};
 use super::hello::{DiskRefusal, Hello, HelloReply};
 use super::replay_window::Window;
-use super::secret::KeyIndex;
 use super::sign::{BootId, PeerIdentity, SignedFrame, sign_reply};
 use crate::recovered_name;
 
@@ -34,8 +33,6 @@ pub struct Verified {
     pub boot: BootId,
     /// The frame's number among those of that run to this node; 0 for a hello.
     pub counter: u64,
-    /// The key that signed it, which signs the answer too.
-    pub(super) key: KeyIndex,
     /// What the frame carries.
     pub body: FrameContent,
 }
@@ -88,7 +85,7 @@ pub enum Rejected {
     Malformed(#[from] BadMessage),
 }
 
-/// Explains why a recovered cluster refuses a node. The refused node logs this, even if its version knows no recovery.
+/// Explains why a recovered cluster refuses a node. The refused node logs this.
 fn about_recovery(own: &str) -> String {
     if recovered_name::digits_in(own).is_some() {
         format!(". {}", recovered_name::ADVICE)
@@ -156,38 +153,38 @@ impl Verifier {
     /// Opens a frame: verifies and decodes it.
     pub fn open(&self, frame: &[u8]) -> Result<Verified, Rejected> {
         let parts = parse_frame(frame)?;
-        let key = verify(&self.identity, &parts, &[parts.signed])?;
-        self.read(&parts.header, key, &parts.signed[parts.body_at..])
+        verify(&self.identity, &parts, &[parts.signed])?;
+        self.read(&parts.header, &parts.signed[parts.body_at..])
     }
 
     /// Verifies a message that came as JSON, with its signature beside it.
     pub fn verify_json(&self, signature: &str, body: &[u8]) -> Result<Verified, Rejected> {
-        let (header, key) = self.verify_detached(signature, FrameKind::MessageJson, body)?;
-        self.read(&header, key, body)
+        let header = self.verify_detached(signature, FrameKind::MessageJson, body)?;
+        self.read(&header, body)
     }
 
     /// Verifies the signature that begins a stream of frames, and returns the node that the stream comes from.
     pub fn verify_stream(&self, signature: &str) -> Result<NodeId, Rejected> {
-        let (header, _) = self.verify_detached(signature, FrameKind::Stream, &[])?;
+        let header = self.verify_detached(signature, FrameKind::Stream, &[])?;
         self.admit(&header)?;
         Ok(header.from)
     }
 
-    /// Verifies a signature together with a body that came separately. Returns the frame's header, and the key of the signature.
+    /// Verifies a signature together with a body that came separately. Returns the frame's header.
     fn verify_detached(
         &self,
         signature: &str,
         kind: FrameKind,
         body: &[u8],
-    ) -> Result<(FrameHeader, KeyIndex), Rejected> {
+    ) -> Result<FrameHeader, Rejected> {
         let signature = BASE64URL_NOPAD.decode(signature.as_bytes()).map_err(|_| Rejected::NotAuthentic)?;
         let parts = parse_frame(&signature)?;
-        let key = verify(&self.identity, &parts, &[parts.signed, body])?;
+        verify(&self.identity, &parts, &[parts.signed, body])?;
         // A signature that contained a body of its own would stand for two messages at once.
         if parts.body_at != parts.signed.len() || FrameKind::of_code(parts.header.kind) != Some(kind) {
             return Err(BadMessage::Form("this seal is for something else".to_owned()).into());
         }
-        Ok((parts.header, key))
+        Ok(parts.header)
     }
 
     /// Answers a hello. A node that is refused gets no session, so it cannot send messages.
@@ -220,7 +217,7 @@ impl Verifier {
     }
 
     /// Decodes an authentic frame for this node.
-    fn read(&self, header: &FrameHeader, key: KeyIndex, body: &[u8]) -> Result<Verified, Rejected> {
+    fn read(&self, header: &FrameHeader, body: &[u8]) -> Result<Verified, Rejected> {
         let body = match FrameKind::of_code(header.kind) {
             Some(FrameKind::Hello) => FrameContent::Hello(Hello::decode(body)?),
             Some(FrameKind::Message) => FrameContent::Message(decode(body)?),
@@ -238,7 +235,7 @@ impl Verifier {
             }
             self.admit(header)?;
         }
-        Ok(Verified { from: header.from, boot: header.boot, counter: header.counter, key, body })
+        Ok(Verified { from: header.from, boot: header.boot, counter: header.counter, body })
     }
 
     /// Accepts a new frame of its sender's current session, or of a later session, which then becomes the current one.
@@ -276,15 +273,15 @@ fn parse_frame(bytes: &[u8]) -> Result<UnverifiedFrame<'_>, Rejected> {
     })
 }
 
-/// Verifies the answer of `from` to `hello`, and also returns the key of its signature.
+/// Verifies the answer of `from` to `hello`.
 pub(super) fn verify_reply(
     own: &PeerIdentity,
     from: NodeId,
     hello: &Hello,
     frame: &[u8],
-) -> Result<(HelloReply, KeyIndex), Rejected> {
+) -> Result<HelloReply, Rejected> {
     let parts = parse_frame(frame)?;
-    let key = verify(own, &parts, &[parts.signed])?;
+    verify(own, &parts, &[parts.signed])?;
     if FrameKind::of_code(parts.header.kind) != Some(FrameKind::HelloReply) || parts.header.from != from {
         return Err(BadMessage::Form(format!("this is not the answer of {from} to a hello")).into());
     }
@@ -295,22 +292,24 @@ pub(super) fn verify_reply(
     if reply.boot != parts.header.boot || reply.boot == BootId::NONE {
         return Err(BadMessage::Impossible("the answer names another boot id".to_owned()).into());
     }
-    Ok((reply, key))
+    Ok(reply)
 }
 
-/// Verifies that a frame is authentic and for this node, and returns its key. The cluster is checked first: a node of
-/// another cluster does not know the secret either, and should learn the real reason.
-fn verify(own: &PeerIdentity, parts: &UnverifiedFrame<'_>, signed: &[&[u8]]) -> Result<KeyIndex, Rejected> {
+/// Verifies that a frame is authentic and for this node. The cluster is checked first: a node of another cluster does
+/// not know the secret either, and should learn the real reason.
+fn verify(own: &PeerIdentity, parts: &UnverifiedFrame<'_>, signed: &[&[u8]]) -> Result<(), Rejected> {
     let name = own.branch.name_of(&own.cluster);
     if parts.cluster != name {
         return Err(Rejected::OtherCluster { found: parts.cluster.to_owned(), own: name });
     }
-    let key = own.secret.key_of(signed, parts.code).ok_or(Rejected::NotAuthentic)?;
+    if !own.secret.has_signed(signed, parts.code) {
+        return Err(Rejected::NotAuthentic);
+    }
     if parts.header.to != own.id {
         return Err(Rejected::OtherNode { found: parts.header.to, own: own.id });
     }
     if parts.header.from == own.id {
         return Err(BadMessage::Impossible(format!("{} speaks to itself", own.id)).into());
     }
-    Ok(key)
+    Ok(())
 }

@@ -240,9 +240,6 @@ impl PeerAuth {
         drop(guard);
         if status != StatusCode::OK {
             let refused = Refused::of(peer, status, &body);
-            if refused.is_not_authentic() {
-                signer.use_next_key();
-            }
             if refused.is_of_other_cluster() {
                 self.0.cluster.note_refusal();
             }

@@ -46,11 +46,6 @@ struct Document {
 }
 
 impl Refused {
-    /// Whether the peer does not know the secret with which the frame was signed.
-    pub(in crate::node) fn is_not_authentic(&self) -> bool {
-        self.code == Rejected::NotAuthentic.code()
-    }
-
     /// Whether the peer belongs to another cluster.
     pub(in crate::node) fn is_of_other_cluster(&self) -> bool {
         self.code == "other_cluster"
