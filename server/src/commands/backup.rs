@@ -37,7 +37,7 @@ Examples:
 
 Exit status:
   0  the backup is saved
-  2  the command line is wrong, the file cannot be written, or the leader is too old
+  2  the command line is wrong, or the file cannot be written
   3  the cluster sent no backup, or not all of it: try again
   4  the backup is saved, but the result cannot be printed")]
 pub(crate) struct Args {
@@ -125,7 +125,7 @@ async fn fetch(client: &mut ClusterClient, output: &mut OutputFile) -> anyhow::R
     let head = client.backup(output, show).await.map_err(|failure| match failure {
         // The exit status depends on this type.
         BackupFailure::Call(failure) => anyhow::Error::from(failure),
-        other => other.into(),
+        BackupFailure::Write(error) => error.into(),
     });
     bar.finish_and_clear();
     head.with_context(|| not_written(output.name()))

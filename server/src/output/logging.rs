@@ -22,9 +22,7 @@ pub(crate) fn start(format: LogFormat, filter: &str) -> anyhow::Result<()> {
         });
         formatted.try_recv().unwrap_or_default()
     })?;
-    // Filters that were written for released versions name the node's modules under the crate that had them then.
-    let filter = format!("{},{filter}", filter.replace("mini_raft_server", "mini_raft_node"));
-    Ok(dispatcher::set_global_default(subscriber(format, &filter, stderr::write))?)
+    Ok(dispatcher::set_global_default(subscriber(format, filter, stderr::write))?)
 }
 
 /// Creates a logger that formats the events which pass `filter`, and gives each line to `output`.

@@ -47,8 +47,8 @@ pub struct ManifestNode {
     pub id: String,
     /// The port on 127.0.0.1 where the node listens.
     pub port: u16,
-    /// Whether the node speaks TLS. Earlier versions refuse a file with this field, so it is there only if it is true.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    /// Whether the node speaks TLS.
+    #[serde(default)]
     pub tls: bool,
     /// The node's last known process, whether or not it still runs.
     pub process: Option<OsProcess>,
@@ -177,7 +177,7 @@ impl Manifest {
                 manifest.nodes.len()
             );
         }
-        // An earlier version stored such flags.
+        // A stored file may have flags that must not be repeated.
         manifest.flags.retain(|flag| !flags::is_for_one_start(flag));
         for node in &mut manifest.nodes {
             node.find_process(dir);

@@ -27,12 +27,6 @@ pub enum BackupFailure {
     /// The cluster sent none, or not all of it.
     #[error(transparent)]
     Call(#[from] CallFailure),
-    /// The leader runs a version without backups.
-    #[error(
-        "the leader, asked at {0}, runs a version of mini-raft that cannot make backups: update it, or make an \
-         updated node the leader with `mini-raft transfer`. Until then, `mini-raft list --format json` prints the keys"
-    )]
-    OldLeader(NodeUrl),
     /// The backup cannot be written.
     #[error(transparent)]
     Write(#[from] io::Error),
@@ -91,7 +85,7 @@ impl ClusterClient {
     }
 
     /// Asks until a node begins to send a backup.
-    async fn begin_backup(&mut self) -> Result<(NodeUrl, Incoming), BackupFailure> {
+    async fn begin_backup(&mut self) -> Result<(NodeUrl, Incoming), CallFailure> {
         let began = Instant::now();
         let request = ApiRequest::get("/v1/backup".to_owned()).forwarded();
         let mut wait = Wait::begin(self.report_wait);
@@ -110,16 +104,14 @@ impl ClusterClient {
                 Ok(Ok(answer)) => {
                     let problem = read_problem(answer, self.timeout).await.at_address(&node);
                     match problem.status {
-                        // Only a node's errors have a code, so this is a node that does not know the path.
-                        404 if !problem.code.is_empty() => return Err(BackupFailure::OldLeader(node)),
                         // A redirect, too many requests, or a server error: a retry may succeed.
                         307 | 429 | 500.. => problem.text(),
-                        _ => return Err(CallFailure::Refused(Box::new(problem)).into()),
+                        _ => return Err(CallFailure::Refused(Box::new(problem))),
                     }
                 }
             };
             if began.elapsed() + PAUSE >= self.timeout {
-                return Err(CallFailure::Unavailable(why).into());
+                return Err(CallFailure::Unavailable(why));
             }
             sleep(PAUSE).await;
         }

@@ -31,8 +31,8 @@ pub(crate) const NOBODY_THERE: HeaderName = HeaderName::from_static("raft-nobody
 
 /// Timeout for connecting. A node on the same network answers faster, unless its machine is down.
 pub(super) const CONNECT_MAX: Duration = Duration::from_secs(1);
-/// An unused connection is closed after this time. Nodes close theirs later (after 620 s, and those of the first
-/// release after 3 s), so no request is sent on a connection that a node is closing.
+/// An unused connection is closed after this time. Nodes close theirs later (after 620 s), so no request is
+/// sent on a connection that a node is closing.
 const IDLE_MAX: Duration = Duration::from_secs(2);
 /// Maximum size of one read. A node that forwards an answer to a slow client keeps a few of them.
 const READ_BUFFER_MAX: usize = 64 << 10;
@@ -130,11 +130,6 @@ impl Http {
         Http { inner: connections(self.authorities.clone()), ..self.clone() }
     }
 
-    /// Returns a client that shows no token.
-    pub(super) fn without_token(&self) -> Http {
-        Http { token: None, ..self.clone() }
-    }
-
     /// Whether this URL may belong to a proxy or a tunnel. The client must then use no address that the cluster names:
     /// from here, it may lead nowhere, or to another cluster.
     ///
@@ -221,7 +216,7 @@ impl Http {
         }
     }
 
-    /// Nodes up to 0.1.10 refuse a write as `POST` with 405, so they get it again as `PUT` or `DELETE`. That is not
+    /// Nodes of 0.1.10 refuse a write as `POST` with 405, so they get it again as `PUT` or `DELETE`. That is not
     /// remembered: the next request may reach another node, or this one after its update.
     async fn exchange_unbounded(
         &self,

@@ -95,12 +95,12 @@ pub struct NodeStatus {
     /// Whether its clients may cut it off, pause it and crash it (`/v1/chaos`).
     #[serde(default)]
     pub chaos: bool,
-    /// The links that it has cut because a client asked for it. `None` if it does not say.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub cuts: Option<ReportedCuts>,
-    /// How many client tokens it accepts; 0 if it asks for none. `None` from an older version, which reports neither
-    /// dates nor links.
-    pub client_tokens: Option<u8>,
+    /// The links that it has cut because a client asked for it.
+    #[serde(default)]
+    pub cuts: ReportedCuts,
+    /// How many client tokens it accepts; 0 if it asks for none.
+    #[serde(default)]
+    pub client_tokens: u8,
     /// Says that its certificate or its authority has expired. `None` if neither has.
     pub expired: Option<String>,
     /// Says which of the two expire soon.
@@ -218,7 +218,7 @@ impl From<LoadingPhase> for String {
 }
 
 /// The links that a node has cut through `/v1/chaos/cut`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(expecting = "an object")]
 pub struct ReportedCuts {
     /// The peers to which it sends nothing.
@@ -279,11 +279,6 @@ impl NodeStatus {
         [&self.voters, &self.outgoing, &self.learners].into_iter().flatten().map(String::as_str).collect()
     }
 
-    /// Whether the node runs a version that reports neither its tokens, nor its certificates' dates, nor its links.
-    pub(super) fn is_of_older_version(&self) -> bool {
-        self.client_tokens.is_none()
-    }
-
     /// The URL that the node has for itself.
     pub(super) fn own_url(&self) -> Option<&NodeUrl> {
         self.peers.iter().find(|peer| peer.id == self.id).map(|peer| &peer.url)
@@ -291,7 +286,7 @@ impl NodeStatus {
 
     /// Whether the node says that it has cut its link with this peer, in either direction.
     pub(super) fn has_cut(&self, peer: &str) -> bool {
-        self.cuts.as_ref().is_some_and(|cuts| cuts.to.iter().chain(&cuts.from).any(|id| id == peer))
+        self.cuts.to.iter().chain(&self.cuts.from).any(|id| id == peer)
     }
 
     /// Whether the node considers itself the leader.
@@ -303,43 +298,17 @@ impl NodeStatus {
 #[cfg(test)]
 mod tests {
     use mini_raft_protocol::RoleName;
-    use serde_json::{Value, json};
+    use serde_json::json;
 
     use super::*;
 
-    /// An answer with the fields of the oldest release. Later releases have only added fields.
-    fn answer_of_oldest_release() -> Value {
-        json!({
-            "id": "node-0", "role": "leader", "term": 2, "leader": "node-0",
-            "commit_index": 7, "last_applied": 7, "last_index": 8, "durable_index": 8, "snapshot_index": 0,
-            "voters": ["node-0", "node-1"], "outgoing": [], "learners": [],
-            "forgetful": false, "disk_full": false, "stopping": false, "ready": true,
-            "keys": 3, "digest": "00000000000000ff",
-            "progress": [{ "id": "node-1", "match_index": 7, "next_index": 9, "forgetful": false }],
-            "cluster": "demo", "leader_url": "http://127.0.0.1:8000",
-            "peers": [{ "id": "node-0", "url": "http://127.0.0.1:8000" }],
-            "uptime_ms": 900, "version": "0.1.0",
-            "counters": {
-                "writes": 3, "reads": 0, "elections": 1, "leader_changes": 1,
-                "messages": 40, "messages_lost": 0, "syncs": 5, "sync_us_mean": 800,
-            },
-        })
-    }
-
-    #[test]
-    fn the_answer_of_the_oldest_release_is_read() {
-        let status: NodeStatus = serde_json::from_value(answer_of_oldest_release()).expect("a status");
-        assert!(status.is_leader());
-        assert!(status.is_of_older_version());
-        assert_eq!(status.loading, None);
-    }
-
     #[test]
     fn a_role_and_a_phase_of_a_newer_node_keep_their_names() {
-        let mut answer = answer_of_oldest_release();
-        answer["role"] = json!("Witness");
-        answer["loading"] = json!({ "doing": "verifying", "done": 1, "total": 4 });
-        answer["new_field"] = json!(true);
+        let answer = json!({
+            "id": "node-0", "role": "Witness", "term": 2, "commit_index": 7, "last_applied": 7, "last_index": 8,
+            "loading": { "doing": "verifying", "done": 1, "total": 4 },
+            "new_field": true,
+        });
         let status: NodeStatus = serde_json::from_value(answer.clone()).expect("a status");
         assert_eq!(status.role.name(), "Witness");
         assert_eq!(json!(status.role), answer["role"]);

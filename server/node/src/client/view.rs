@@ -6,7 +6,6 @@ mod lost_majority;
 mod strangers;
 mod survey;
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use hyper::StatusCode;
@@ -41,8 +40,8 @@ pub struct ClusterView {
     waiting_to_join: Vec<NodeUrl>,
     /// Says which nodes answer at a given URL, but not at the address that the cluster has for them.
     misplaced: Vec<String>,
-    /// Whether a node asks clients for a token, for those whose status does not say.
-    asks_for_token: BTreeMap<String, bool>,
+    /// The nodes that give no status, because they ask for a token that this client does not have.
+    asks_for_token: Vec<String>,
     /// The faults that further requests have shown.
     failed_checks: Vec<String>,
 }
@@ -121,7 +120,7 @@ impl ClusterView {
                 }
                 Err(refusal) => {
                     if matches!(refusal, NoStatus::Unauthorized(_)) {
-                        self.asks_for_token.insert(id.clone(), true);
+                        self.asks_for_token.push(id.clone());
                     }
                     self.without_access.push(id.clone());
                     Err(refusal.to_string())

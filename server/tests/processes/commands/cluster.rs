@@ -196,7 +196,7 @@ fn a_node_reports_its_cuts_and_start_does_not_call_it_failed() {
     let follower = &test.others(&leader)[0];
     for (direction, to, from) in [("in", 0, 2), ("out", 2, 0), ("both", 2, 2)] {
         test.ask(follower, &ApiRequest::post("/v1/chaos/cut".to_owned(), &json!({ "direction": direction })));
-        let cuts = test.status(follower).cuts.expect("it reports them");
+        let cuts = test.status(follower).cuts;
         assert_eq!((cuts.to.len(), cuts.from.len()), (to, from), "{direction}");
     }
     test.until(follower, "it misses the leader", |status| status.leader.is_none());

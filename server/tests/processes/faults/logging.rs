@@ -111,9 +111,9 @@ fn a_node_logs_sighup_and_sigxfsz_does_not_end_it() {
 }
 
 #[test]
-fn a_filter_of_a_released_version_selects_the_same_lines() {
+fn a_filter_selects_the_lines_of_a_module() {
     let test = TestCluster::unstarted(1);
-    test.spawn_with(ID, &["--log-filter", "off,mini_raft_server::node=info"]);
+    test.spawn_with(ID, &["--log-filter", "off,mini_raft_node::node=info"]);
     serves_and_stops(&test);
     assert!(test.log(ID).ends_with("stopped\n"), "{}", test.log(ID));
 }

@@ -139,10 +139,10 @@ fn failed_backup(answer: Act) -> Output {
 }
 
 #[test]
-fn a_cut_stream_an_old_leader_and_an_interruption_leave_the_earlier_backup() {
+fn a_cut_stream_a_refusal_and_an_interruption_leave_the_earlier_backup() {
     for (answer, code, reason) in [
         (ok("mini-raft backup 1\n"), 3, "cut off"),
-        (problem(404, "not_found", "not_applied"), 2, "update it"),
+        (problem(403, "forbidden", "not_applied"), 2, "was not written"),
         (Act::Hang, 130, "interrupted"),
     ] {
         let output = failed_backup(answer);

@@ -310,25 +310,17 @@ fn a_node_that_cannot_join_says_why_and_changes_nothing() {
     site.nodes.until_logged(FOURTH, "check --advertise-url and --listen");
     site.nodes.kill(FOURTH);
 
-    site.nodes.kill(MACHINES[2]);
-    // A released node answers so for a path that it does not have.
-    let not_found = r#"{"code": "not_found", "detail": "there is nothing at this path"}"#;
-    answer_always(&site.url(MACHINES[2]).to_string(), "404 Not Found", not_found);
-    assert_refused(&mut site, FOURTH, &right, "an older version of mini-raft runs on node-2");
     let status = site.until(MACHINES[0], "a ready node", |status| status.ready);
     assert_eq!((status.peers.len(), status.voters.len(), status.learners.len()), (3, 3, 0));
 
-    // Without that member, the node joins. The older version could not read the log any more.
+    // With the right flags, the node joins, also after a removal and a restart.
+    site.nodes.kill(MACHINES[2]);
     remove(&mut site, "mini-raft members --remove node-2", MACHINES[0]);
     site.nodes.kill(MACHINES[1]);
     site.start(MACHINES[1], &restart("node-1"));
     site.until(MACHINES[1], "a status without the removed node", |it| it.ready && it.peers.len() == 2);
     site.start(FOURTH, &right);
     site.nodes.until_logged(FOURTH, "the join is over");
-    until("the refusal of an older version", || {
-        let output = site.run(FOURTH, &format!("mini-raft members --add node-2 {}", via(FOURTH)));
-        stderr(&output).contains("an older version of mini-raft runs on node-2")
-    });
 }
 
 #[test]

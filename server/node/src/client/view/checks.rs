@@ -8,8 +8,8 @@ use serde::Deserialize;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
-use super::{ClusterView, NoStatus, NodeAnswer, Survey, ask, nodes_at};
-use crate::client::{Http, NodeStatus, NodeUrl, ReportedPeer};
+use super::{ClusterView, NoStatus, Survey, ask, nodes_at};
+use crate::client::{Http, NodeUrl, ReportedPeer};
 
 /// How long a node may take to try its links. It may first have to finish that for another client.
 const LINKS_TIMEOUT: Duration = Duration::from_secs(6);
@@ -73,7 +73,6 @@ impl ClusterView {
         let links = self.broken_links(http, std::mem::take(&mut survey.links));
         let (links, lagging) = join(links, self.lagging_voters(http, within)).await;
         self.failed_checks.extend([links.concat(), lagging].concat());
-        self.try_without_token(http, within).await;
         self
     }
 
@@ -81,7 +80,6 @@ impl ClusterView {
     #[must_use]
     pub fn with_checks_of(mut self, earlier: &ClusterView) -> ClusterView {
         self.failed_checks.clone_from(&earlier.failed_checks);
-        self.asks_for_token.clone_from(&earlier.asks_for_token);
         self
     }
 
@@ -93,11 +91,7 @@ impl ClusterView {
     }
 
     fn nodes_that_try_links(&self) -> impl Iterator<Item = &ReportedPeer> {
-        let tries = |answer: &&NodeAnswer| {
-            self.is_running_member(&answer.node.id)
-                && !answer.status.as_ref().is_ok_and(NodeStatus::is_of_older_version)
-        };
-        self.nodes.iter().filter(tries).map(|answer| &answer.node)
+        self.nodes.iter().map(|answer| &answer.node).filter(|node| self.is_running_member(&node.id))
     }
 
     fn broken_links_of(&self, from: &str, answer: &Result<Links, NoStatus>) -> Vec<String> {
@@ -155,20 +149,5 @@ impl ClusterView {
         let is_ready =
             self.answers().any(|status| status.id == id && status.ready && status.voters == leader.voters);
         is_ready && leader.progress.iter().any(|progress| progress.id == id && progress.match_index >= index)
-    }
-
-    /// Finds out which nodes of older versions ask for a token: their status does not say.
-    async fn try_without_token(&mut self, http: &Http, within: Duration) {
-        for NodeAnswer { node, status } in &self.nodes {
-            if !status.as_ref().is_ok_and(NodeStatus::is_of_older_version) || http.is_proxy(&node.url) {
-                continue;
-            }
-            match ask::<NodeStatus>(&http.without_token(), &node.url, "/v1/status", within).await {
-                answer @ (Ok(_) | Err(NoStatus::Unauthorized(_))) => {
-                    self.asks_for_token.insert(node.id.clone(), answer.is_err());
-                }
-                Err(why) => self.failed_checks.push(why.to_string()),
-            }
-        }
     }
 }

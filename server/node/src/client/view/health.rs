@@ -108,14 +108,9 @@ impl ClusterView {
         for status in self.answers() {
             warnings.extend(status.expiring.iter().map(|what| format!("{}: {what}", status.id)));
         }
-        if let Some(ids) = self.nodes_that(|status| status.client_tokens == Some(2)) {
+        if let Some(ids) = self.nodes_that(|status| status.client_tokens == 2) {
             warnings.push(format!(
                 "two client tokens are valid at {ids}: remove the old one when all nodes and clients have the new"
-            ));
-        }
-        if let Some(ids) = self.nodes_that(NodeStatus::is_of_older_version) {
-            warnings.push(format!(
-                "not checked, because of an older version: whom {ids} can reach, and the dates of certificates"
             ));
         }
         if let Some(ids) = list(self.without_access.iter().map(String::as_str)) {
@@ -184,22 +179,13 @@ impl ClusterView {
 
     /// Reports a cluster in which some nodes require a token, and others do not.
     fn unguarded_nodes(&self) -> Option<String> {
-        let refuses_us = self.asks_for_token.iter().any(|(id, asks)| *asks && !self.is_removed(id));
-        let is_any_guarded =
-            refuses_us || self.answers().any(|status| self.requires_token(status) == Some(true));
+        let refuses_us = self.asks_for_token.iter().any(|id| !self.is_removed(id));
+        let is_any_guarded = refuses_us || self.answers().any(|status| status.client_tokens > 0);
         if !is_any_guarded {
             return None;
         }
-        let ids = self.nodes_that(|status| self.requires_token(status) == Some(false))?;
+        let ids = self.nodes_that(|status| status.client_tokens == 0)?;
         Some(format!("anybody has access through {ids} without a token: give every node --client-token-file"))
-    }
-
-    /// `None` for a node of an older version that has not been tried without a token.
-    fn requires_token(&self, status: &NodeStatus) -> Option<bool> {
-        match status.client_tokens {
-            Some(count) => Some(count > 0),
-            None => self.asks_for_token.get(&status.id).copied(),
-        }
     }
 
     fn nodes_that(&self, is_meant: impl Fn(&NodeStatus) -> bool) -> Option<String> {

@@ -223,16 +223,7 @@ fn returns(node: &Report, peer: &Report) -> bool {
     node.former_branch.as_ref() == Some(&peer.branch)
         && has_log(peer, node)
         && !peer.members.is_empty()
-        && other_nodes.all(|(id, authority)| uses_address(peer, *id, authority))
-}
-
-fn uses_address(peer: &Report, id: NodeId, authority: &str) -> bool {
-    if peer.addresses.is_empty() {
-        // A released version reports only where its members are.
-        peer.members.contains(authority)
-    } else {
-        peer.addresses.get(&id).is_some_and(|used| used == authority)
-    }
+        && other_nodes.all(|(id, authority)| peer.addresses.get(id) == Some(authority))
 }
 
 #[cfg(test)]
@@ -344,14 +335,11 @@ mod tests {
         let empty = Report { is_empty: true, ..unidentified.clone() };
         let waiting = Report { members: BTreeSet::new(), ..empty.clone() };
         let filled = Report { is_empty: true, ..informed.clone() };
-        let released = |addresses| Report { addresses: BTreeMap::new(), ..member(1, addresses) };
         let cases = [
             ("it has missed a move", &listed, &informed, true),
             ("the peer has got its log since its start", &listed, &filled, true),
-            ("a released peer knows the move", &listed, &released("axy"), true),
             ("it has had a leader", &led, &informed, false),
             ("the peer is of the original", &listed, &member(1, "axc"), false),
-            ("the peer is of a released original", &listed, &released("axc"), false),
             ("the peer does not know the replaced node", &listed, &member(1, "ax"), false),
             ("an empty peer has the same list", &listed, &empty, false),
             ("the peer knows no identity", &listed, &unidentified, false),

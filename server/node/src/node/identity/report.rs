@@ -24,13 +24,10 @@ pub(super) struct Report {
     pub(super) cluster: String,
     /// Its identity; `None` while the node knows none.
     pub(super) identity: Option<String>,
-    #[serde(default)]
     pub(super) branch: String,
     /// The branch that the node has left, until it has a leader on the new one.
-    #[serde(default)]
     pub(super) former_branch: Option<String>,
     /// The `HOST:PORT` that the node uses for each node.
-    #[serde(default)]
     pub(super) addresses: BTreeMap<NodeId, String>,
     /// The process that has answered for each node, while this one is refused or refuses others (`branch`).
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -50,7 +47,6 @@ pub(super) struct Report {
     /// `None` while the node reads its directory.
     pub(super) disk: Option<u64>,
     /// Whether the node's disk was empty, or not admitted yet, at this start.
-    #[serde(default)]
     pub(super) is_empty: bool,
     /// The `HOST:PORT` of each member; none while the node starts.
     pub(super) members: BTreeSet<String>,
@@ -91,7 +87,7 @@ impl Report {
 
     /// Whether this cluster was recovered from the other one.
     pub(super) fn succeeds(&self, other: &Report) -> bool {
-        // A backup names only its own cluster, and released versions did not record even that.
+        // A backup names only its own cluster, and a directory may have no record of its origin.
         let is_origin_unknown =
             self.replaces.as_ref().is_none_or(|name| recovered_name::digits_in(name).is_some());
         self.replaces.as_ref() == Some(&other.cluster)

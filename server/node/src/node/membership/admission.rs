@@ -8,7 +8,7 @@ use futures_util::future::join_all;
 use mini_raft_protocol::{Index, MembershipChange, NodeId, Term};
 
 use super::search::{AddressList, first_addresses};
-use super::{CallError, ChangeError, Coordinator, list_ids};
+use super::{ChangeError, Coordinator};
 use crate::node::{ActorStatus, Consistency, NodeFailure, Query};
 use crate::settings::peers::PEERS_MAX;
 use crate::store::{Address, AddressBook, WriteResult};
@@ -30,7 +30,7 @@ pub(super) struct CancelledJoins {
 impl Coordinator {
     /// Refuses a node that could not join with this id and this `HOST:PORT`. Changes nothing.
     pub(crate) async fn may_join(&self, id: NodeId, authority: &str) -> Result<(), ChangeError> {
-        self.check_join(&self.as_leader().await?, id, authority).await.map(drop)
+        self.check_join(&self.as_leader().await?, id, authority).await
     }
 
     /// Takes the steps of a join that are still to be done.
@@ -88,7 +88,8 @@ impl Coordinator {
     /// Commits a book with a new node, or with the new disk of a member.
     async fn register(&self, status: &ActorStatus, applicant: &Applicant) -> Result<(), ChangeError> {
         let Applicant { id, ref authority, disk, .. } = *applicant;
-        let seen = self.check_join(status, id, authority).await?;
+        self.check_join(status, id, authority).await?;
+        let seen = self.collect_seen_disks(status, id).await;
         let first = first_addresses(&self.membership, &status.members(), id).await?;
         if status.voters.contains(&id) {
             self.call_back(applicant).await?;
@@ -132,22 +133,12 @@ impl Coordinator {
                 );
                 return Err(ChangeError::Unreachable(why));
             }
-            Err(CallError::OldVersion) => {
-                warn_of_former_disks(id);
-                return Ok(false);
-            }
             Err(error) => return Err(ChangeError::Unreachable(format!("{id} at {url} {error}"))),
         };
         if self.is_registered(&applicant) {
             return Ok(false);
         }
-        let seen = match self.ask_members(&status, id).await {
-            Err(error) if error.is_refusal() && !self.addresses().book().exists() => {
-                warn_of_former_disks(id);
-                return Ok(false);
-            }
-            seen => seen?,
-        };
+        let seen = self.collect_seen_disks(&status, id).await;
         // A node that has had only one disk is no reason to give the cluster a book.
         if former_disks(&self.addresses().book(), id, &applicant, &seen).is_empty() {
             return Ok(false);
@@ -163,13 +154,8 @@ impl Coordinator {
         Ok(true)
     }
 
-    /// Refuses a node that cannot join, or else returns the disks that the members have seen.
-    async fn check_join(
-        &self,
-        status: &ActorStatus,
-        id: NodeId,
-        authority: &str,
-    ) -> Result<SeenDisks, ChangeError> {
+    /// Refuses a node that cannot join.
+    async fn check_join(&self, status: &ActorStatus, id: NodeId, authority: &str) -> Result<(), ChangeError> {
         let members = status.members();
         let mut at_same_address = self.addresses().all();
         at_same_address.retain(|_, used| used == authority);
@@ -191,7 +177,7 @@ impl Coordinator {
                 self.advice_about(*other).await
             )));
         }
-        self.ask_members(status, id).await
+        Ok(())
     }
 
     /// What to do about a member that is in the way of a join. Nobody is told to remove one that runs.
@@ -217,7 +203,6 @@ impl Coordinator {
             return Err(ChangeError::UnknownNode { id, advice: "it must join first" });
         };
         if before != *authority {
-            self.ask_members(&self.node.status().await?, id).await?;
             self.call_back(applicant).await?;
             let at_old_address = self.membership.identify(&before).await;
             if at_old_address.is_ok_and(|other| other.id == id && other.boot != applicant.boot) {
@@ -231,7 +216,7 @@ impl Coordinator {
         if self.addresses().book().nodes.get(&id).is_some_and(|address| address.authority == *authority) {
             return Ok(());
         }
-        let seen = self.ask_members(&status, id).await?;
+        let seen = self.collect_seen_disks(&status, id).await;
         let first = first_addresses(&self.membership, &status.members(), id).await?;
         self.call_back(applicant).await?;
         let mut book = self.next_book(&status, applicant, &seen, first);
@@ -309,47 +294,20 @@ impl Coordinator {
         }
     }
 
-    /// Asks all members but the applicant.
-    async fn ask_members(&self, status: &ActorStatus, applicant: NodeId) -> Result<SeenDisks, ChangeError> {
-        let mut members = status.members();
-        members.remove(&applicant);
-        self.collect_seen_disks(&members).await
-    }
-
-    /// Refuses to add nodes that could not read the cluster's book.
-    pub(super) async fn may_add(&self, ids: &BTreeSet<NodeId>) -> Result<(), ChangeError> {
-        if self.addresses().book().exists() {
-            self.collect_seen_disks(ids).await?;
-        }
-        Ok(())
-    }
-
-    /// Asks the nodes `ids` which disks they have seen of each node, and adds those that this node has seen. Its own
-    /// knowledge is not enough: it may have joined after a node died.
-    ///
-    /// Refuses if one of them runs a version that cannot read a book. One that is down must not block its
-    /// replacement.
-    async fn collect_seen_disks(&self, ids: &BTreeSet<NodeId>) -> Result<SeenDisks, ChangeError> {
+    /// Asks all members but the applicant which disks they have seen of each node, and adds those that this node has
+    /// seen. Its own knowledge is not enough: it may have joined after a node died.
+    async fn collect_seen_disks(&self, status: &ActorStatus, applicant: NodeId) -> SeenDisks {
+        let members = status.members();
         let mut nodes = self.addresses().all();
-        nodes.retain(|id, _| *id != self.membership.id && ids.contains(id));
+        nodes.retain(|id, _| *id != self.membership.id && *id != applicant && members.contains(id));
         let calls =
             nodes.values().map(|node| self.membership.caller.call::<SeenDisks>(node, &MemberRequest::Disks));
         let mut seen = self.membership.seen_disks();
-        let mut old = Vec::new();
-        for (id, reply) in nodes.keys().zip(join_all(calls).await) {
-            match reply {
-                Ok(disks) => seen.extend(disks),
-                Err(CallError::OldVersion) => old.push(*id),
-                Err(_) => {}
-            }
+        // Errors are ignored: a member that is down must not block its replacement.
+        for disks in join_all(calls).await.into_iter().flatten() {
+            seen.extend(disks);
         }
-        if old.is_empty() {
-            return Ok(seen);
-        }
-        Err(ChangeError::Refused(format!(
-            "an older version of mini-raft runs on {}: update all members first",
-            list_ids(&old)
-        )))
+        seen
     }
 
     /// Makes sure that the applicant runs now, and that this node reaches it at its address.
@@ -421,11 +379,4 @@ fn former_disks(book: &AddressBook, id: NodeId, applicant: &Applicant, seen: &Se
     let seen_with = seen.iter().filter(|(node, _)| *node == id).map(|(_, disk)| *disk);
     let all = seen_with.chain(joined_with);
     all.filter(|disk| *disk != applicant.disk && !book.retired_disks.contains(disk)).collect()
-}
-
-/// The oldest release cannot read a book, but a cluster with such a node must still be able to change its voters.
-fn warn_of_former_disks(id: NodeId) {
-    tracing::warn!(
-        "a node runs an older version, so no former disk of {id} is retired: never start one again"
-    );
 }

@@ -16,7 +16,7 @@ use crate::wire::{Branch, ClusterId, MemberCodec, MemberRequest, Nonce};
 const CHANGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long a node may take to call the members and the applicant back, and to commit a book.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long a member may take to show its version. It then counts as down, so a busy one must get enough time.
+/// How long a member may take to name the disks it has seen. It then counts as down, so a busy one needs enough time.
 const MEMBER_TIMEOUT: Duration = Duration::from_secs(4);
 /// Maximum number of characters from a refusal: it is not proven that a peer has sent it.
 const DETAIL_MAX: usize = 600;
@@ -27,9 +27,6 @@ pub(super) enum CallError {
     /// Nothing answers, or no node of this cluster.
     #[error("does not answer ({0})")]
     NoAnswer(String),
-    /// The node runs a version without such requests.
-    #[error("runs an older version of mini-raft")]
-    OldVersion,
     #[error("has another peer secret")]
     OtherSecret,
     /// The node belongs to another cluster.
@@ -112,8 +109,6 @@ pub(super) fn error_of(status: StatusCode, body: &[u8]) -> CallError {
     };
     let detail = detail.chars().filter(|character| !character.is_control()).take(DETAIL_MAX).collect();
     match (code.as_str(), leader_url.and_then(|url| url.parse::<PeerUrl>().ok())) {
-        // An older version takes the path for one of its page, and checks the `Host` first.
-        ("not_found" | "method_not_allowed" | "forbidden", _) => CallError::OldVersion,
         ("not_authentic", _) => CallError::OtherSecret,
         ("other_cluster", _) => CallError::OtherCluster(detail),
         ("not_leader", Some(leader)) => CallError::NotLeader(leader.authority()),

@@ -62,7 +62,6 @@ impl Coordinator {
             let advice = "start it with --join and the URL of a member, and it adds itself";
             return Err(ChangeError::UnknownNode { id: *stranger, advice });
         }
-        self.may_add(&add.iter().chain(learners).copied().collect()).await?;
         let leaving = [&remove[..], learners].concat();
         if !self.addresses().book().exists() || leaving.is_empty() {
             return self.change(wanted).await;

@@ -288,7 +288,6 @@ impl Retries {
     /// Like [`note`](Self::note), but fails if asking again is of no use.
     pub(super) fn note_unless_final(&mut self, node: &str, error: &CallError) -> Result<()> {
         let advice = match error {
-            CallError::OldVersion => ": update all members first",
             CallError::OtherSecret => ": give this node the --peer-secret-file of the members",
             CallError::OtherCluster(_) => ": check --join, --cluster and --data",
             CallError::Refused(_) => "",

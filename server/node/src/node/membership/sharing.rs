@@ -5,7 +5,7 @@ use std::time::Duration;
 use mini_raft_protocol::NodeId;
 use tokio::time::sleep;
 
-use super::{CallError, Membership, find_peer};
+use super::{Membership, find_peer};
 use crate::wire::MemberRequest;
 
 /// Delay before a failed exchange or a search is repeated.
@@ -36,10 +36,6 @@ pub(in crate::node) async fn share_books(membership: Membership, peer: NodeId, a
             Ok(theirs) => {
                 addresses.adopt(&theirs);
                 shared_version = theirs.version;
-            }
-            Err(CallError::OldVersion) => {
-                tracing::warn!(%peer, "{peer} runs an older version, which cannot follow joins and moves: update it");
-                shared_version = version;
             }
             Err(_) => {
                 // A follower sends nothing on its link to another one, so only this call shows that the peer is gone.

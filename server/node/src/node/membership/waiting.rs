@@ -6,8 +6,8 @@ use futures_util::future::join_all;
 use mini_raft_protocol::NodeId;
 use tokio::time::sleep;
 
+use super::Membership;
 use super::search::AddressList;
-use super::{CallError, Membership};
 use crate::client::ReportedLoading;
 use crate::node::{ActorStatus, NodeFailure, NodeHandle};
 use crate::wire::MemberRequest;
@@ -90,7 +90,7 @@ async fn error_of(membership: &Membership, id: NodeId, is_member: bool) -> Optio
             }
             Some(format!("{id} looks for this node at {other}, and only --advertise-url tells it of a move"))
         }
-        Ok(_) | Err(CallError::OldVersion) => None,
+        Ok(_) => None,
         Err(error) => Some(format!("{id} at {authority} {error}")),
     }
 }

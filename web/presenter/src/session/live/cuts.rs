@@ -181,10 +181,6 @@ fn running(world: &World) -> impl Iterator<Item = NodeId> {
 fn cuts_in_status(text: &str) -> Option<BTreeMap<NodeId, Directions>> {
     let status: Value = serde_json::from_str(text).ok()?;
     let mut by_peer: BTreeMap<NodeId, Directions> = BTreeMap::new();
-    // An older version has no field `cuts`, but it can have cuts only with `--enable-chaos`.
-    if status["chaos"] == false {
-        return Some(by_peer);
-    }
     for peer in status["cuts"]["to"].as_array()? {
         by_peer.entry(peer.as_str()?.parse().ok()?).or_default().outgoing = true;
     }

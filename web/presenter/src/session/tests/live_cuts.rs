@@ -54,13 +54,11 @@ fn the_cuts_of_other_clients_appear_and_disappear() {
 }
 
 #[test]
-fn cuts_are_unknown_unless_a_status_names_them_or_rules_them_out() {
+fn cuts_are_unknown_unless_a_status_names_them() {
     let mut session = connected(true);
-    for (status, health) in [
-        (r#"{"chaos":true}"#, Health::UnknownCuts),
-        (r#"{"chaos":false}"#, Health::Degraded),
-        ("", Health::UnknownCuts),
-    ] {
+    for (status, health) in
+        [(r#"{"chaos":true}"#, Health::UnknownCuts), (WHOLE, Health::Degraded), ("", Health::UnknownCuts)]
+    {
         report(&mut session, status);
         assert_eq!(shown_overview(&session).health, health, "{status}");
     }
