@@ -7,15 +7,27 @@ use mini_raft_node::client::{CallFailure, ReportedEffect, ReportedProblem};
 use crate::output::pipe;
 
 /// The text about exit codes in the help of these commands.
-pub(crate) const HELP: &str = "\
+pub(crate) fn help() -> String {
+    help_with("")
+}
+
+/// Like [`help`], for a command that needs a key to exist, or a condition to be true.
+pub(crate) fn help_with_failure() -> String {
+    help_with("  1  there is no such key, or a condition is not true: nothing was changed\n")
+}
+
+fn help_with(failure: &str) -> String {
+    format!(
+        "\
 Exit status:
   0  done
-  1  there is no such key, or a condition is not true: nothing was changed
-  2  the command line, or what it asks for, is wrong: nothing was changed
+{failure}  2  the command line, or what it asks for, is wrong: nothing was changed
   3  the cluster did not do it, and will not do it later: you can safely try again
   4  the outcome is unknown: it may have been done, or may still be done
 
-Under --format json an error is one JSON object on standard error: error, outcome (not_applied or unknown), exit.";
+Under --format json an error is one JSON object on standard error: error, outcome (not_applied or unknown), exit."
+    )
+}
 
 /// Prints the result of a change. If printing fails, the error is `CallFailure::Unknown`, because it must not
 /// say that nothing was done.

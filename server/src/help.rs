@@ -43,3 +43,21 @@ fn list_of(program: &Command, is_chosen: impl Fn(&str) -> bool) -> Command {
     let chosen = program.get_subcommands().filter(|command| is_chosen(command.get_name()));
     Command::new("list").subcommands(chosen.cloned()).max_term_width(WIDTH_MAX).help_template("{subcommands}")
 }
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory;
+
+    use super::*;
+
+    /// A pasted example that clap has wrapped runs as two commands.
+    #[test]
+    fn no_example_and_no_exit_status_is_wrapped() {
+        for command in crate::Cli::command().get_subcommands() {
+            let text = command.get_after_help().expect("every command has examples").to_string();
+            for line in text.lines().filter(|line| line.starts_with("  ")) {
+                assert!(line.chars().count() <= WIDTH_MAX, "{}: {line}", command.get_name());
+            }
+        }
+    }
+}

@@ -25,7 +25,7 @@ use crate::commands::{
 };
 use crate::output::error_output;
 
-/// A laboratory for the Raft consensus algorithm: a cluster of real processes, and a simulator.
+/// A visualizer of the Raft consensus algorithm, with a real key-value server.
 #[derive(Debug, Parser)]
 #[command(
     name = "mini-raft",

@@ -43,8 +43,8 @@ Examples:
 
 Exit status:
   0  nothing was lost
-  1  something was lost or is in doubt, a node ended by itself, the cluster did not serve again, or the run tested
-     nothing; the report says which
+  1  something was lost or is in doubt, a node ended by itself, the cluster did not serve again,
+     or the run tested nothing; the report says which
   2  the command line is wrong, or the cluster cannot be used
   130  it was interrupted, and nothing was verified")]
 pub(crate) struct Args {

@@ -17,7 +17,7 @@ use crate::runtime::block_on;
 /// The default port. A browser keeps the progress in the course for each port by itself.
 pub(super) const PORT: u16 = 8080;
 
-/// Open the laboratory in the browser: a simulated cluster, without any real one.
+/// Open the page in the browser, with a simulated cluster.
 ///
 /// This serves the page to this machine alone, until you press Ctrl-C.
 #[derive(Debug, clap::Args)]
@@ -51,7 +51,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
             bound => bound.with_context(|| format!("port {} cannot be used", args.port))?,
         };
         serve(listener, router, |address| {
-            pipe::to_stdout(&format!("The laboratory is at {address} (Ctrl-C ends it)\n"))?;
+            pipe::to_stdout(&format!("The page is at {address} (Ctrl-C ends it)\n"))?;
             Ok((!args.no_open).then_some(address))
         })
         .await?;

@@ -28,7 +28,7 @@ Examples:
   mini-raft members --add node-4 --remove node-0
   mini-raft members --learner node-4
 
-{}", exit::HELP))]
+{}", exit::help()))]
 pub(crate) struct Args {
     /// Make this node a voter. Separate several nodes with commas.
     #[arg(long, value_name = "NODE", value_delimiter = ',')]
@@ -61,7 +61,7 @@ Examples:
   mini-raft transfer node-1
   mini-raft transfer
 
-{}", exit::HELP))]
+{}", exit::help()))]
 pub(crate) struct TransferArgs {
     /// The new leader [default: the other voter that has most of the log, or the next if it does not take over].
     #[arg(value_name = "NODE")]
@@ -82,7 +82,7 @@ Examples:
   mini-raft snapshot
   mini-raft snapshot node-3
 
-{}", exit::HELP))]
+{}", exit::help()))]
 pub(crate) struct SnapshotArgs {
     /// The node that takes the snapshot [default: the leader].
     node: Option<String>,

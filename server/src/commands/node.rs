@@ -14,7 +14,8 @@ use crate::output::logging;
 Examples:
   mini-raft node --id node-0 --listen 127.0.0.1:8000 --data data/0 \\
       --peers node-0=http://127.0.0.1:8000,node-1=http://127.0.0.1:8001,node-2=http://127.0.0.1:8002
-  mini-raft node --id node-3 --data data/3 --advertise-url http://127.0.0.1:8003 --join http://127.0.0.1:8000
+  mini-raft node --id node-3 --data data/3 --advertise-url http://127.0.0.1:8003 \\
+      --join http://127.0.0.1:8000
   mini-raft node --id node-3 --data data/3
   mini-raft node --config node-0.toml
 
@@ -24,7 +25,11 @@ Flags take precedence over variables, and variables over the file.
 On SIGTERM or Ctrl-C, the node transfers its leadership, answers the requests in progress, and ends with exit code 0.
 On SIGHUP, it reads the files of its client token, certificate, key and authorities again.
 So closing its terminal does not end the node: press Ctrl-C first, or use `kill PID` afterwards.
-Exit codes: 0 stopped; 1 it could not start, or a peer refused it; 2 bad settings, all of them named.")]
+
+Exit status:
+  0  it was stopped
+  1  it could not start, or a peer refused it
+  2  the settings are wrong; standard error names each mistake")]
 pub(crate) struct Args {
     #[command(flatten)]
     node: NodeArgs,

@@ -36,7 +36,8 @@ Examples:
 
 Exit status:
   0  the record was written
-  2  the command line is wrong, there is no cluster in that directory, or the record cannot be written
+  2  the command line is wrong, there is no cluster in that directory,
+     or the record cannot be written
   3  no node sent its events
   130  Ctrl-C came before the end of --for; the record was written")]
 pub(crate) struct Args {

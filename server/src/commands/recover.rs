@@ -34,7 +34,8 @@ Examples:
 
 Exit status:
   0  the directory is made
-  2  the source is damaged or in use, or the directory is not empty or cannot be written: nothing was made
+  2  the source is damaged or in use, or the directory is not empty or cannot be written:
+     nothing was made
   4  the directory is made, but the result cannot be printed")]
 pub(crate) struct Args {
     /// A file of `mini-raft backup`, or the data directory of a node that does not run.

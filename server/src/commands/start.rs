@@ -40,8 +40,8 @@ Examples:
 
 Exit status:
   0  a leader is ready; standard error names each node that was left out
-  1  no leader is ready; standard error says why. The nodes that this command started are stopped again, unless most
-     disks are lost: then they keep running, and serve stale reads
+  1  no leader is ready; standard error says why. The nodes that this command started are
+     stopped again, unless most disks are lost: then they keep running, and serve stale reads
   2  the command line is wrong")]
 pub(crate) struct StartArgs {
     /// How many nodes a new cluster has [default: 5].

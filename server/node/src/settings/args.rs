@@ -72,8 +72,9 @@ pub struct NodeArgs {
     /// last snapshot, and at least 16 MiB]. Nodes with higher numbers wait for up to 50 % more, so that not all are busy at the same time.
     #[arg(long, value_name = "ENTRIES")]
     pub snapshot_every: Option<String>,
-    /// Refuse writes that grow the store beyond this size, as in 512MiB [default: about a seventh of the memory that
-    /// this process may use]. The leader's quota counts, so give all nodes the same.
+    /// Refuse writes that grow the store beyond this size, as in 512MiB [default: about a fourteenth of the machine's
+    /// memory, or a seventh of this process's memory limit if that is less]. The leader's quota counts, so give all
+    /// nodes the same.
     #[arg(long, value_name = "SIZE")]
     pub quota: Option<String>,
     /// The maximum number of open connections [default: 1024]. A low limit of open files (ulimit -n) lowers it.

@@ -26,7 +26,7 @@ Examples:
   mini-raft cas counter 2 --expect 1
   mini-raft cas lock mine --expect-absent
 
-{}", exit::HELP))]
+{}", exit::help_with_failure()))]
 pub(crate) struct Args {
     /// The key.
     #[arg(value_parser = key)]

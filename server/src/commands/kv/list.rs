@@ -36,7 +36,7 @@ Examples:
   mini-raft list --format json
   mini-raft list --consistency stale --url http://127.0.0.1:8003
 
-{}", exit::HELP))]
+{}", exit::help()))]
 pub(crate) struct Args {
     /// Only keys that begin with this.
     #[arg(default_value = "")]

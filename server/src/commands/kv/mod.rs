@@ -34,7 +34,7 @@ Examples:
   mini-raft set name Alice
   mini-raft set picture < picture.png
 
-{}", exit::HELP))]
+{}", exit::help()))]
 pub(crate) struct SetArgs {
     /// The key.
     #[arg(value_parser = key)]
@@ -66,7 +66,7 @@ Examples:
   mini-raft get picture > picture.png
   mini-raft get name --consistency stale --url http://127.0.0.1:8003
 
-{}", exit::HELP))]
+{}", exit::help_with_failure()))]
 pub(crate) struct GetArgs {
     /// The key.
     #[arg(value_parser = key)]
@@ -93,7 +93,7 @@ pub(crate) struct GetArgs {
 Example:
   mini-raft delete name
 
-{}", exit::HELP))]
+{}", exit::help_with_failure()))]
 pub(crate) struct DeleteArgs {
     /// The key.
     #[arg(value_parser = key)]

@@ -40,7 +40,7 @@ Examples:
   mini-raft list --format json > keys.json
   mini-raft restore keys.json
 
-{}", exit::HELP))]
+{}", exit::help()))]
 pub(crate) struct Args {
     /// The file with the keys. Without it, or with -, they are read from standard input.
     #[arg(value_name = "FILE", default_value = "-")]
@@ -106,7 +106,7 @@ fn checked_pair(item: KeyItem) -> anyhow::Result<(String, Bytes)> {
         "the value of {key:?} is longer than {VALUE_BYTES_MAX} bytes"
     );
     ensure!(!key.is_empty(), "a key is empty");
-    // A cluster of an earlier version may have such keys.
+    // A stored list may have such keys, but no node accepts a write to them.
     let is_dot_segment = key == "." || key == "..";
     ensure!(!is_dot_segment, "no key can be called {key:?} any more: give it another name in the file");
     Ok((item.key, value.into()))
