@@ -7,17 +7,26 @@ use super::site::MACHINES;
 use super::{Site, Writer, manual};
 use crate::fixture::{stderr, stdout, until};
 
-/// The machine of the node that "Add a node" adds.
-const NEW: &str = "10.0.0.4";
+/// The machines of the nodes that join before and after the change to TLS.
+const FOURTH: &str = "10.0.0.4";
+const FIFTH: &str = "10.0.0.5";
 
 /// The manual's command for `node-0`, changed for the node with this number.
 fn for_node(number: usize, command: &str) -> String {
-    let command = command.replace("IP:10.0.0.1", &format!("IP:{}", MACHINES[number]));
+    let command = command.replace("IP:10.0.0.1", &format!("IP:10.0.0.{}", number + 1));
     // Only the list of all nodes has `node-0=`.
     command
         .replace("node-0=", "FIRST=")
         .replace("node-0", &format!("node-{number}"))
         .replace("FIRST=", "node-0=")
+}
+
+/// The command for a node of a cluster that already runs.
+fn without_peers(command: &str) -> String {
+    let mut words: Vec<&str> = command.split_whitespace().collect();
+    let flag = words.iter().position(|word| *word == "--peers").expect("a first start has --peers");
+    words.drain(flag..=flag + 1);
+    words.join(" ")
 }
 
 /// Whether this machine has the OpenSSL of the manual. Otherwise, the test is skipped.
@@ -42,19 +51,25 @@ fn a_cluster_gets_tls_and_new_certificates_and_loses_no_write() {
     }
     let mut site = Site::with_cluster("");
     let plain_writer = Writer::start(site.client(&MACHINES));
+    // With this node, no `--peers` names all members and still derives the cluster's name.
+    let [join] = manual::job("Add a node");
+    site.start(FOURTH, &join);
+    site.nodes.until_logged(FOURTH, "the join is over");
+    let members = [MACHINES[0], MACHINES[1], MACHINES[2], FOURTH];
+
     let [authority, certificate, start] = manual::job("Encrypt");
     site.done(MACHINES[0], &authority);
-    for (number, machine) in MACHINES.into_iter().enumerate() {
+    for (number, machine) in members.into_iter().enumerate() {
         site.done(machine, &for_node(number, &certificate));
         site.nodes.kill(machine);
-        site.start(machine, &for_node(number, &start));
+        site.start(machine, &for_node(number, &without_peers(&start)));
         if number == 0 {
             site.nodes.until_logged(MACHINES[0], "cannot connect to node-1: it does not speak TLS");
             site.nodes.until_logged(MACHINES[1], "node-0 refuses this node (\"this node speaks only TLS");
         }
     }
     site.trust("ca.pem");
-    for machine in MACHINES {
+    for machine in members {
         site.until(machine, "a ready node", |status| status.ready);
     }
     let writer = Writer::start(site.client(&MACHINES));
@@ -83,11 +98,11 @@ fn a_cluster_gets_tls_and_new_certificates_and_loses_no_write() {
     site.start(MACHINES[0], &start);
     site.until(MACHINES[0], "a ready node", |status| status.ready);
 
-    let [join] = manual::job("Add a node");
-    site.done(NEW, &certificate.replace("node-0", "node-3").replace(MACHINES[0], NEW));
+    site.done(FIFTH, &for_node(4, &certificate));
     let flags = &start[start.find("--tls-").expect("the flags of TLS come last")..];
-    site.start(NEW, &format!("{} {}", join.replace("http:", "https:"), flags.replace("node-0", "node-3")));
-    let status = site.until(NEW, "a new voter", |status| status.voters.contains(&status.id));
+    let join = join.replace("http:", "https:").replace("node-3", "node-4").replace(FOURTH, FIFTH);
+    site.start(FIFTH, &format!("{join} {}", for_node(4, flags)));
+    let status = site.until(FIFTH, "a new voter", |status| status.voters.contains(&status.id));
     assert!(status.peers.iter().all(|peer| peer.url.is_tls()), "{:?}", status.peers);
     writer.assert_none_refused();
     writer.finish(site.client(&MACHINES));
