@@ -321,7 +321,7 @@ fn not_found() -> Problem {
 }
 
 /// The error for the keys `.` and `..`. Many HTTP clients resolve them as path segments, however they are encoded, and
-/// request another path. If an earlier version has written the key `..`, `curl --path-as-is` reaches it as `%2E%2E`.
+/// request another path. If a data directory already has the key `..`, `curl --path-as-is` reaches it as `%2E%2E`.
 fn unreachable_key(key: &str) -> Problem {
     Problem::not_applied(
         StatusCode::BAD_REQUEST,

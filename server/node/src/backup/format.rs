@@ -6,8 +6,8 @@
 //! The head, each key and each request is one record: its length in four bytes, then its fields in postcard.
 //! A backup has nothing about the members of its cluster, and no ETags of keys: a recovery takes over neither.
 //!
-//! Format 1 lacks the last field of the head, the cluster's identity. A node sends that format, which clients of every
-//! release read, and the client makes format 2 of it.
+//! Format 1 lacks the last field of the head, the cluster's identity. A node sends that format, and the client makes
+//! format 2 of it.
 
 use std::io::{self, BufRead};
 use std::sync::Arc;

@@ -3,7 +3,7 @@
 //! A node needs the addresses before it can learn which entries of its log are committed, so it keeps them here too.
 //! The file also names the node's branch of the cluster, which must change in one step with the addresses. `--peers`,
 //! the log and the other nodes can replace the addresses, but not always the branch: a node that has lost it may have to
-//! join with an empty directory. The earliest releases ignore the file.
+//! join with an empty directory.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,9 +66,9 @@ impl KnownAddresses {
 pub struct Remembered {
     /// The name of the cluster; `None` if there is no data directory yet.
     pub cluster: Option<String>,
-    /// The addresses; none in a directory of a released version.
+    /// The addresses; empty if the directory has no `addresses.json`.
     pub addresses: KnownAddresses,
-    /// The identity of the cluster; none in a directory of a released version.
+    /// The identity of the cluster; empty if the directory has no `identity.json`.
     pub lineage: Lineage,
     /// What is wrong with the file of the addresses or of the identity, which is then left out.
     pub damage: Option<StorageProblem>,
@@ -111,10 +111,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_former_addresses_in_a_released_file_are_ignored() {
+    fn the_field_former_in_a_stored_file_is_ignored() {
         let known = KnownAddresses { local: [(NodeId(1), "new:1".to_owned())].into(), ..Default::default() };
-        let mut released = serde_json::to_value(&known).expect("JSON");
-        released["former"] = serde_json::json!([["node-1", "old:1"]]);
-        assert_eq!(parse(&with_checksum(&released).0), Ok(known));
+        let mut stored = serde_json::to_value(&known).expect("JSON");
+        stored["former"] = serde_json::json!([["node-1", "old:1"]]);
+        assert_eq!(parse(&with_checksum(&stored).0), Ok(known));
     }
 }

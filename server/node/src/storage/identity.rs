@@ -1,6 +1,6 @@
 //! `identity.json`: what tells this node's cluster from others, beyond its name, and what it has promised its leaders.
 //!
-//! A node without the file learns its content from its peers. Released versions ignore it.
+//! A node without the file learns its content from its peers.
 
 use serde::{Deserialize, Serialize};
 

@@ -26,7 +26,7 @@ pub(crate) struct DirectoryContents {
     pub(crate) persistent: Persistent,
     /// The voters that count while the log and the snapshot name none.
     pub(crate) first_voters: Vec<NodeId>,
-    /// The last entry that the node has noted as committed. Earlier versions noted none.
+    /// The last entry that the node has noted as committed; 0 if the directory has no such note.
     pub(crate) committed: Index,
     /// What an operator should know, as sentences.
     pub(crate) notes: Vec<String>,

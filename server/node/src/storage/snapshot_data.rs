@@ -138,7 +138,7 @@ mod tests {
         data: String,
     }
 
-    /// Earlier versions write and read the file as a whole.
+    /// The format of the file does not depend on how it is written.
     #[test]
     fn a_file_in_slices_is_the_same_as_one_that_is_encoded_at_once() {
         let dir = tempfile::tempdir().expect("a directory");

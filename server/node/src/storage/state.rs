@@ -45,7 +45,7 @@ pub(super) struct StateFile {
     /// The identity of the disk with which each peer was first seen.
     pub(super) peer_disks: BTreeMap<NodeId, Hex>,
     /// The acknowledgements of the peers when the file was written, and under the node's own id an entry that it has committed.
-    /// Directories of earlier versions do not have this field.
+    /// Empty if the file lacks this field.
     #[serde(default)]
     pub(super) promises: BTreeMap<NodeId, Acknowledged>,
     #[serde(rename = "checksum", default, skip_serializing)]

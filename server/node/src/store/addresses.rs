@@ -1,7 +1,7 @@
 //! The address book: where the nodes are, as the log replicates it.
 //!
-//! A cluster has none until a node joins, moves or replaces its disk. Until then its entries, snapshots and digests
-//! are those that released versions read.
+//! A cluster has none until a node joins, moves or replaces its disk. Until then, its entries, snapshots and digests
+//! contain nothing about addresses.
 
 use std::collections::BTreeMap;
 

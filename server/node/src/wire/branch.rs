@@ -14,7 +14,7 @@ impl Branch {
         branch.clone_into(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner));
     }
 
-    /// The name in frames and requests. Every released version refuses another name than its own.
+    /// The name in frames and requests. A node refuses any other name than its own, and so any other branch.
     pub(super) fn name_of(&self, cluster: &ClusterId) -> String {
         match self.0.lock().unwrap_or_else(PoisonError::into_inner).as_str() {
             "" => cluster.to_string(),

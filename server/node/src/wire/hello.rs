@@ -61,7 +61,7 @@ pub enum DiskRefusal {
     OldCopy(String),
 }
 
-/// Released peers send and expect a refusal as a sentence, and accept no further field. So these words are a part of the
+/// Peers send and expect a refusal as a sentence, and accept no further field. So these words are a part of the
 /// wire format, and only the decoder below reads them.
 const REPLACED: &str = "another node or disk has taken the place of this ";
 
@@ -124,9 +124,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_travels_as_the_sentence_of_released_versions() {
-        let released = encode(&"another node or disk has taken the place of this node-2");
-        assert_eq!(encode(&DiskRefusal::Replaced(NodeId(2))), released);
-        assert_eq!(decode(&released).ok(), Some(DiskRefusal::Replaced(NodeId(2))));
+    fn a_refusal_travels_as_a_sentence() {
+        let sentence = encode(&"another node or disk has taken the place of this node-2");
+        assert_eq!(encode(&DiskRefusal::Replaced(NodeId(2))), sentence);
+        assert_eq!(decode(&sentence).ok(), Some(DiskRefusal::Replaced(NodeId(2))));
     }
 }

@@ -77,7 +77,7 @@ fn is_outside(status: &NodeStatus) -> bool {
 /// Asks the node that served a stale read for its status, and warns if the answer lacks more than the latest writes.
 ///
 /// # Errors
-/// If the node has applied nothing, so that its answer says nothing about the keys. Only older versions answer then.
+/// If the node has applied nothing, so that its answer says nothing about the keys.
 pub(super) async fn check(client: &mut ClusterClient, served: &Served) -> anyhow::Result<()> {
     let status = client.status().await.ok();
     // A proxy may have passed this request to another node.

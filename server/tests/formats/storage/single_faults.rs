@@ -414,7 +414,7 @@ fn acknowledgements_of_peers_are_saved_with_the_next_state_file() {
     assert_eq!((found(), disk.operations()), (Vec::new(), operations), "no promise is worth a write at once");
     storage.save_progress().expect("it is written");
     assert_eq!(found(), [(NodeId(1), promise)]);
-    // A directory of an earlier version has no promises.
+    // A stored directory may have no promises.
     let state = String::from_utf8(disk.bytes("state.json")).expect("UTF-8");
     let from = state.find(",\n  \"promises\"").expect("they are there");
     let to = state.find(",\n  \"checksum\"").expect("it is sealed");

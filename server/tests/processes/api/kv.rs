@@ -108,7 +108,7 @@ fn no_key_is_made_that_many_clients_could_not_read() {
     for key in ["...", ".a", "a%2F.."] {
         assert_eq!(test.ask("node-0", &put_once(key, "1")).status, 201, "{key}");
     }
-    // Such a key from an earlier version can still be read and deleted: the node looks for it instead
+    // Such a key in a stored directory can still be read and deleted: the node looks for it instead
     // of refusing the request.
     for method in [Method::GET, Method::DELETE] {
         let asked = ApiRequest { method, ..ApiRequest::get("/v1/kv/%2E%2E".to_owned()) };

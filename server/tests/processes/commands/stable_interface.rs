@@ -1,5 +1,5 @@
-//! The interface on which scripts have relied since version 0.1.0: every flag, and every field of the JSON output. New
-//! ones may be added; none may disappear or change its form.
+//! The interface on which scripts rely: every flag, and every field of the JSON output. New ones may be added; none may
+//! disappear or change its form.
 
 use serde_json::Value;
 

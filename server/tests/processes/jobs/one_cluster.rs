@@ -175,7 +175,7 @@ fn a_second_founding_outlasts_a_node_that_has_no_identity() {
     test.done(&["transfer", "node-2", "--url", test.url("node-0").as_str(), "--timeout", "60"]);
     test.put_many("k", 10);
     test.kill_together(&IDS);
-    fs::remove_file(test.path("old-node-2/identity.json")).expect("released versions write none");
+    fs::remove_file(test.path("old-node-2/identity.json")).expect("the node has stored an identity");
     found(&test, "new");
     let status = || stdout(&test.run(&["status", "--url", test.url("node-0").as_str()]));
     until("all nodes have met", || status().contains(": healthy"));

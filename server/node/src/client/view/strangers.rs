@@ -233,7 +233,7 @@ pub(super) fn are_of_different_clusters(one: &NodeStatus, other: &NodeStatus) ->
     }
     let are_two_leaders = one.is_leader() && other.is_leader() && one.leader_url != other.leader_url;
     let (Some(first), Some(second)) = (&one.identity, &other.identity) else {
-        // Older versions have no identity. The only proof is then two leaders, of which neither succeeded the other.
+        // A node may know no identity yet. The only proof is then two leaders, of which neither succeeded the other.
         return are_two_leaders && !may_have_deposed(one, other) && !may_have_deposed(other, one);
     };
     if first != second {

@@ -1,8 +1,7 @@
 //! Asks the peers of an empty node whether they know another disk of it, and whether they have a log.
 //!
 //! The answer to a hello proves who the peer is, and names the disk that it knows. It says nothing about the peer's log,
-//! and released nodes refuse an answer with more fields. So the node then reads `/v1/status`, which every version has,
-//! over the same connection.
+//! and a node refuses an answer with more fields. So the node then reads `/v1/status` over the same connection.
 
 use anyhow::{Context, Result, bail};
 use hyper::StatusCode;

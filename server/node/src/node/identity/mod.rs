@@ -7,9 +7,8 @@
 //! # The identity
 //! A name comes from flags, so two foundings can have the same one. The *identity* is a hash of the random ids of the
 //! voters' disks. A leader computes it when all voters follow it and report none, and every other node takes it from a
-//! member that has the same leader. So it needs no entry in the log, which released versions could not keep in their
-//! snapshots. If a leader crashes before any node has taken its hash, and is then removed, the others compute another
-//! one: that node can come back only with an empty directory.
+//! member that has the same leader. So it needs no entry in the log. If a leader crashes before any node has taken its
+//! hash, and is then removed, the others compute another one: that node can come back only with an empty directory.
 //!
 //! Nodes with different identities refuse each other's hellos and requests. A node without one is judged by its disk
 //! (`unidentified`). A copy has the identity of its original, and another `branch`.
@@ -45,7 +44,7 @@ use report::{Question, Report};
 use rule::Hold;
 pub(super) use survey::{Survey, refuse_replaced};
 
-/// The HTTP header in which a hello and its answer name their cluster's identity. Released versions refuse a hello with
+/// The HTTP header in which a hello and its answer name their cluster's identity. A node refuses a hello with
 /// more fields. The header is not signed: it guards against mistakes, and opens nothing to a sender without the secret.
 pub(crate) const IDENTITY_HEADER: &str = "raft-identity";
 /// Maximum number of nodes of other clusters that wait to be called back.
@@ -205,7 +204,7 @@ impl ClusterIdentity {
         Ok(self.0.codec.reply(nonce, &own))
     }
 
-    /// Asks another node for its report; `None` if it gives none, as released versions do.
+    /// Asks another node for its report; `None` if it refuses the question.
     async fn ask(&self, mut connection: PeerConnection, question: &Question) -> Result<Option<Report>> {
         let codec = self.codec();
         let nonce = Nonce(random_bytes()?);

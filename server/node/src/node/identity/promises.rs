@@ -3,7 +3,7 @@
 //! A node with leases promises to vote for nobody else for its minimum election timeout after each message of its
 //! leader. It stores that wait before it reports it, and keeps the stored one after a start, whatever its flags say by
 //! then. Each reply of a process that has not reported the leader's own wait suspends the lease, and the leader asks a
-//! majority. Released versions report no wait.
+//! majority.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

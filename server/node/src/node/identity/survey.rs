@@ -369,7 +369,7 @@ impl Survey {
     /// Whether this node leaves its place for ever to the `cluster` that claims it. A lone node does if it has never
     /// served, or was recovered from that cluster.
     fn yields_for_good(&self, own: &Report, lineage: &Lineage, cluster: &str) -> bool {
-        // A missing identity alone does not show this: a directory of a released version has none either.
+        // A missing identity alone does not show this: a directory with data may have no `identity.json`.
         let has_never_served = (self.is_fresh || own.replaces.is_some()) && lineage.identity.is_none();
         let mut strangers = self.evidence.strangers.values();
         let is_source = strangers.any(|stranger| stranger.cluster == cluster && own.succeeds(stranger));

@@ -1,7 +1,7 @@
 //! Judges peers that have the name of this node's cluster, but no identity.
 //!
-//! Such a peer may be left from an earlier founding by a released version. It would take this node for an old copy,
-//! and the two logs would pass for one. Its disk tells it from a member that has yet to learn the identity.
+//! Such a peer may be left from an earlier founding whose identity it has not stored. It would take this node for an old
+//! copy, and the two logs would pass for one. Its disk tells it from a member that has yet to learn the identity.
 
 use anyhow::Result;
 use mini_raft_protocol::NodeId;
@@ -33,7 +33,7 @@ impl ClusterIdentity {
     }
 
     /// Asks a peer whether it is left from an earlier cluster of the same name, and judges by the disk in its report.
-    /// An older version gives no report. Then all that tells is whether it `knows_another` disk of this node.
+    /// If it refuses the question, the only evidence is whether it `knows_another` disk of this node.
     pub(in crate::node) async fn is_of_another_founding(
         &self,
         peer: NodeId,

@@ -245,8 +245,8 @@ impl Addresses {
 
     /// Where else a silent peer may be: it may have given up a move, or be back at its address in `--peers`.
     ///
-    /// An address that the operator has replaced with `--peers` is never among them. This node may be a copy that a
-    /// released version has started, which is on the branch of its original.
+    /// An address that the operator has replaced with `--peers` is never among them. This node may be a copy whose
+    /// directory names no branch, so that it is on the branch of its original.
     pub(super) fn alternatives(&self, peer: NodeId) -> Vec<String> {
         let used = self.authority_of(peer);
         let known = self.known.borrow();

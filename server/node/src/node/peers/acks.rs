@@ -8,8 +8,7 @@
 //! A leader acknowledges no entries. Instead, it repeats its hello on the open connection, with the end of the log on
 //! its own disk (`mod.rs`). Its `leader_commit` will not do: followers can commit entries that its disk lacks.
 //!
-//! Under its own id, the node records the last entry that it has committed (`actor/contradiction.rs`). Released versions read
-//! such a record and ignore it.
+//! Under its own id, the node records the last entry that it has committed (`actor/contradiction.rs`).
 
 use std::collections::BTreeMap;
 use std::sync::{MutexGuard, PoisonError};

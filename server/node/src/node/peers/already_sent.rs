@@ -10,7 +10,7 @@
 //! | entries 5 to 7 | a heartbeat after entry 7 | it refuses the heartbeat, and the next copy is sent whole |
 //! | a chunk at offset 100 | the first byte of that chunk | it asks for the chunk at offset 101 |
 //!
-//! A leader may send these messages at any time, so followers of every version understand them.
+//! A leader may send these messages at any time, so a follower needs no special code for them.
 
 use std::sync::Arc;
 

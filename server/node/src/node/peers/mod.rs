@@ -8,7 +8,7 @@
 //!
 //! Two rules here protect against old copies of a data directory (`peers/acks.rs`):
 //!
-//! - A leader adds a *disk report* to its messages: a hello with the end of the log on its disk. Every released version
+//! - A leader adds a *disk report* to its messages: a hello with the end of the log on its disk. A peer
 //!   remembers a hello, so the report needs no new kind of frame.
 //! - A node that has started takes part in no election until each peer has answered its hello, or has failed to. So a
 //!   peer that knows better can refuse it before its vote counts.

@@ -1,6 +1,6 @@
 //! Decides when to ask for a fresh `view` of the nodes that the page has lost track of.
 //!
-//! A node usually sends one by itself. But an older version does not, and no node knows that the page has skipped a line.
+//! A node usually sends one by itself. But no node knows that the page has skipped a line.
 
 use mini_raft_core::replay::Reader;
 use mini_raft_core::sim::Machine;
