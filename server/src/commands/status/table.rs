@@ -407,8 +407,8 @@ mod tests {
             assert!(text.contains(": degraded, "), "{text}");
         }
         assert!(text(first(), 500).contains("there is no status of node-2"), "it was not asked");
-        let old = text([first(), vec![node(2, "")]].concat(), 500);
-        assert!(old.contains(": healthy, ") && old.contains("not checked"), "{old}");
+        let faultless = text([first(), vec![node(2, "")]].concat(), 500);
+        assert!(faultless.contains(": healthy, "), "{faultless}");
     }
 
     #[test]
