@@ -183,8 +183,8 @@ pub enum Command {
     Drop(MessageFilter),
     /// Holds the next matching messages back until they are released.
     ///
-    /// The [count 0](MessageFilter::count) makes the world wait: it holds every message, and no timer runs out by
-    /// itself.
+    /// In a run by hand, the [count 0](MessageFilter::count) makes the world wait: it holds every message, and no timer
+    /// runs out by itself.
     Hold(MessageFilter),
     /// Lets held messages continue.
     Release(MessageFilter),
@@ -268,11 +268,11 @@ pub struct MessageFilter {
     /// `None` matches every receiver.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<Target>,
-    /// How many messages.
+    /// How many messages. 0 selects none.
     ///
-    /// [`Command::Hold`] with 0 and no other field makes the world wait until the same [`Command::Release`]. A scenario
-    /// file may have these two only in a run by hand. Such a run begins without PreVote and CheckQuorum, with
-    /// `max_entries_per_append` of 1, `max_inflight` of 0 or 1, a latency of exactly 1 ms, and a sync of exactly 0.1 ms.
+    /// A run by hand is the exception: there, [`Command::Hold`] with 0 and no other field makes the world wait until the
+    /// same [`Command::Release`]. Such a run begins without PreVote and CheckQuorum, with `max_entries_per_append` of 1,
+    /// `max_inflight` of 0 or 1, a latency of exactly 1 ms, and a sync of exactly 0.1 ms.
     pub count: u32,
     /// Selects only the message with this id, for a person who picks one on the screen.
     #[serde(skip_serializing_if = "Option::is_none")]

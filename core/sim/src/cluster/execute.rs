@@ -136,11 +136,11 @@ impl World {
                 let id = self.resolve(*node)?;
                 self.snapshot_now(id, events)
             }
-            Command::Hold(MessageFilter::UNLIMITED) => {
+            Command::Hold(MessageFilter::UNLIMITED) if self.setup.may_wait() => {
                 self.begin_waiting(events);
                 Ok(())
             }
-            Command::Release(MessageFilter::UNLIMITED) => {
+            Command::Release(MessageFilter::UNLIMITED) if self.setup.may_wait() => {
                 self.end_waiting(events);
                 Ok(())
             }

@@ -1,8 +1,8 @@
 //! A world that waits: every message is held, and no timer runs out by itself, until a command says so.
 //!
-//! `hold` with the count 0 begins this, and `release` with that count ends it. In between, the other commands make each
-//! thing happen: `release` delivers a message, `timeout` lets a leader send its heartbeat too, and a request that is
-//! still open is sent again.
+//! Under the settings of a run by hand, `hold` with the count 0 begins this, and `release` with that count ends it. In
+//! between, the other commands make each thing happen: `release` delivers a message, `timeout` lets a leader send its
+//! heartbeat too, and a request that is still open is sent again.
 
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{Input, NodeId};
@@ -10,12 +10,24 @@ use mini_raft_protocol::{Input, NodeId};
 use super::client::Operation;
 use super::command::{Command, MessageFilter, TimerMove};
 use super::event::Event;
+use super::setup::{NodeSetup, Setup};
 use super::world::World;
 
 impl MessageFilter {
     /// Selects all messages, without a limit.
     pub const UNLIMITED: MessageFilter =
         MessageFilter { kind: None, from: None, to: None, count: 0, id: None };
+}
+
+impl Setup {
+    /// Whether these are the settings of a run by hand. Elsewhere the count 0 selects no message: the steps of a
+    /// stored lesson can have it under any settings.
+    pub(crate) fn may_wait(&self) -> bool {
+        let NodeSetup { pre_vote, check_quorum, max_entries_per_append, max_inflight, .. } = self.config;
+        matches!((pre_vote, check_quorum, max_entries_per_append, max_inflight), (false, false, 1, 0 | 1))
+            && self.network.latency == (Micros(1_000), Micros(1_000))
+            && self.disk.sync == (Micros(100), Micros(100))
+    }
 }
 
 impl Operation {

@@ -10,7 +10,7 @@ use super::read::{ANY_SPAN, Bounds, PROBABILITY, client_id};
 use super::{Action, Step, limits};
 use crate::cluster::command::{Command, LinkTargets, MessageFilter, NetworkChange, TimerMove};
 use crate::cluster::event::MessageKind;
-use crate::cluster::{NodeSetup, Setup, Target};
+use crate::cluster::{Setup, Target};
 use crate::kv::Op;
 
 /// The fields with settings of the network.
@@ -257,8 +257,8 @@ impl StepReader<'_, '_> {
     }
 }
 
-/// Refuses `hold` and `release` with the count 0, except under the settings of a run by hand. They stop all messages
-/// and timers, and let them go again, so elsewhere a 0 is more likely a mistake.
+/// Refuses `hold` and `release` with the count 0, except under the settings of a run by hand. Only there do they
+/// have a meaning: they stop all messages and timers, and let them go again.
 pub(super) fn refuse_waiting(field: &Field<'_>, setup: &Setup, steps: &[Step]) {
     let waits = steps.iter().any(|step| {
         matches!(
@@ -266,15 +266,7 @@ pub(super) fn refuse_waiting(field: &Field<'_>, setup: &Setup, steps: &[Step]) {
             Command::Hold(MessageFilter::UNLIMITED) | Command::Release(MessageFilter::UNLIMITED)
         )
     });
-    if waits && !is_by_hand(setup) {
+    if waits && !setup.may_wait() {
         field.refuse("a count must be at least 1, unless the run has the settings of a lecture by hand");
     }
-}
-
-/// Whether these are the settings of a run by hand.
-fn is_by_hand(setup: &Setup) -> bool {
-    let NodeSetup { pre_vote, check_quorum, max_entries_per_append, max_inflight, .. } = setup.config;
-    matches!((pre_vote, check_quorum, max_entries_per_append, max_inflight), (false, false, 1, 0 | 1))
-        && setup.network.latency == (Micros(1_000), Micros(1_000))
-        && setup.disk.sync == (Micros(100), Micros(100))
 }

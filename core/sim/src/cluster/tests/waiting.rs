@@ -7,7 +7,7 @@ use super::harness::{Lab, busy_client, committed, kind};
 use crate::cluster::command::MessageFilter;
 use crate::cluster::event::MessageKind;
 use crate::cluster::{Command, EventKind, Flight, Setup};
-use crate::scenario::{Scenario, Step};
+use crate::scenario::Scenario;
 
 fn by_hand(setup: &mut Setup) {
     (setup.config.pre_vote, setup.config.check_quorum) = (false, false);
@@ -51,14 +51,9 @@ fn nothing_happens_by_itself_until_the_waiting_ends() {
     lab.run_until_true(|lab| committed(lab) > before.plus(5));
 }
 
-/// A file with the count 0 is refused if any one setting differs from a run by hand.
+/// With any one setting that differs from a run by hand, the run goes on as after a command that selects nothing.
 #[test]
-fn a_file_has_the_count_0_only_under_the_settings_of_a_run_by_hand() {
-    let text = r#"{"version":1,"nodes":3,"until_ms":9}"#;
-    let mut waiting = Scenario::from_json(text).expect("it is right");
-    by_hand(&mut waiting.setup);
-    waiting.steps.push(Step { at: Micros(1_000), command: Command::Hold(MessageFilter::UNLIMITED) });
-    assert_eq!(Scenario::from_json(&waiting.to_json()).as_ref(), Ok(&waiting));
+fn the_count_0_has_no_effect_under_other_settings() {
     let changes: [fn(&mut Setup); 7] = [
         |setup| *setup = Setup { nodes: 3, ..Setup::default() },
         |setup| setup.config.pre_vote = true,
@@ -69,10 +64,20 @@ fn a_file_has_the_count_0_only_under_the_settings_of_a_run_by_hand() {
         |setup| setup.disk.sync.1 = Micros(200),
     ];
     for change in changes {
-        let mut changed = waiting.clone();
-        change(&mut changed.setup);
-        let mistakes = Scenario::from_json(&changed.to_json()).expect_err("a setting differs");
-        assert!(mistakes.to_string().contains("a count must be at least 1"), "{mistakes}");
+        let after = |command: Command| {
+            let (mut lab, _) = Lab::with_leader(3, |setup| {
+                by_hand(setup);
+                change(setup);
+            });
+            lab.execute(command);
+            lab.forget();
+            lab.run_ms(500);
+            lab.events
+        };
+        let expected = after(Command::Drop(MessageFilter::UNLIMITED));
+        assert!(!expected.is_empty());
+        assert_eq!(after(Command::Hold(MessageFilter::UNLIMITED)), expected);
+        assert_eq!(after(Command::Release(MessageFilter::UNLIMITED)), expected);
     }
 }
 
