@@ -207,14 +207,13 @@ impl World {
         self.next_event
     }
 
-    /// Adds an event that does not come from the world itself, such as a violation that a check found. Returns its
-    /// number.
-    pub fn add_event(&mut self, cause: Option<u64>, kind: EventKind, events: &mut Vec<Event>) -> u64 {
+    /// Adds an event that does not come from the world itself, such as a violation that a check found.
+    pub fn add_event(&mut self, cause: Option<u64>, kind: EventKind, events: &mut Vec<Event>) {
         if let Some(playback) = &mut self.playback {
             playback.add();
         }
         let origin = EventOrigin { cause, ..EventOrigin::default() };
-        self.emit(origin, kind, events)
+        self.emit(origin, kind, events);
     }
 
     pub(super) fn emit(&mut self, origin: EventOrigin, kind: EventKind, events: &mut Vec<Event>) -> u64 {

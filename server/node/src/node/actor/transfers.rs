@@ -248,8 +248,10 @@ fn outcome(transfer: &Transfer, seen: LeaderSeen) -> Option<Transferred> {
                 format!("leadership stayed here: {whom} lost its disk, and with it its vote")
             }
             (Some(to), _) => format!("a later request is transferring leadership to {to}"),
+            // Raft refuses only a target of whose lost disk it has already heard.
             (None, _) => format!(
-                "leadership stayed here: {whom} did not answer, did not get the whole log in time, or has a slow or full disk"
+                "leadership stayed here: {whom} did not answer, did not get the whole log in time, or has a slow, full or \
+                 emptied disk"
             ),
         }
     } else {
