@@ -6,8 +6,8 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use mini_raft_core::scenario::{self, Scenario, limits};
-use mini_raft_core::text::{Utf16, from_utf8};
+use mini_raft_sim::scenario::{self, Scenario, limits};
+use mini_raft_sim::text::{Utf16, from_utf8};
 
 /// The beginning of every trace.
 const TRACE: &[u8] = b"{\"t_us\":";

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::check::{Checks, Property};
-use mini_raft_core::kv::{APPENDED_BYTES_MAX, ClientId, Op, Outcome};
-use mini_raft_core::raft::Term;
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::event::ClientError;
-use mini_raft_core::sim::{Event, EventKind, Setup};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::Term;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::check::{Checks, Property};
+use mini_raft_sim::cluster::event::ClientError;
+use mini_raft_sim::cluster::{Event, EventKind, Setup};
+use mini_raft_sim::kv::{APPENDED_BYTES_MAX, ClientId, Op, Outcome};
 
 /// The operations of several clients, in the order of time. A client runs one operation at a time, and no further one
 /// after an operation without an answer.

@@ -1,10 +1,10 @@
 //! Random scenarios that begin with given disks.
 
-use mini_raft_core::raft::{NodeId, Term};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Initial, InitialEntry};
-use mini_raft_core::swarm;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{NodeId, Term};
+use mini_raft_sim::cluster::{Initial, InitialEntry};
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::swarm;
 
 /// The keys that the clients of random scenarios use.
 const KEYS: [&str; 3] = ["x", "y", "z"];

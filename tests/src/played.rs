@@ -1,11 +1,11 @@
 //! Plays scenarios and keeps their events, for tests that check more than the scenario's expectations.
 
-use mini_raft_core::play::play;
-use mini_raft_core::raft::{EntryId, Fact, Index, Node, NodeId, RoleName, Switchable, Term};
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::{self, Scenario};
-use mini_raft_core::sim::{Event, EventKind};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Fact, Index, Node, NodeId, RoleName, Switchable, Term};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Event, EventKind};
+use mini_raft_sim::scenario::{self, Scenario};
+use mini_raft_sim::scenario_runner::play;
 
 /// A run and all its events.
 pub struct Played {

@@ -6,12 +6,12 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::{self, ClientId, KvCommand, Op};
-use mini_raft_core::replay::Reader;
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::{Scenario, library};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::kv::{self, ClientId, KvCommand, Op};
+use mini_raft_sim::scenario::{Scenario, library};
+use mini_raft_sim::timeline::Timeline;
+use mini_raft_sim::trace_reader::Reader;
 use mini_raft_tests::damage::{Damage, damaged};
 use mini_raft_tests::memory::{self, PeakAlloc};
 use proptest::prelude::*;

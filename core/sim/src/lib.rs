@@ -10,8 +10,8 @@
 //! - [`trace`]: the events of a run as a file. [`trace_reader`] reads such a file, also one of real nodes.
 //! - [`swarm`]: the random search for a scenario that breaks a property.
 //!
-//! `mini-raft-core` exports `cluster` as `sim`, `checked_run` as `run`, `scenario_runner` as `play`, and `trace_reader`
-//! as `replay`.
+//! For outside users, `mini-raft-core` exports `cluster` as `sim`, `checked_run` as `run`, `scenario_runner` as `play`,
+//! and `trace_reader` as `replay`.
 
 #![warn(missing_docs)]
 

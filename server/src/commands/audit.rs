@@ -10,7 +10,7 @@ use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
 use axum::routing::get;
 use bytes::Bytes;
 use mini_raft_audit_cli::{AuditCommand, Viewer};
-use mini_raft_core::text::Utf16;
+use mini_raft_sim::text::Utf16;
 use serde_json::json;
 
 use crate::commands::lab;

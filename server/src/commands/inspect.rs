@@ -8,10 +8,10 @@ use std::process::ExitCode;
 use anyhow::{bail, ensure};
 use data_encoding::BASE64;
 use mini_raft_cli::shell::shell_word;
-use mini_raft_core::raft::{Configuration, Entry, EntryId, NodeId, Payload};
 use mini_raft_harness::cluster::manifest::Manifest;
 use mini_raft_node::storage::{Inspection, StorageProblem};
 use mini_raft_node::store::{AddressBook, Condition, StoreCommand, StoreOp};
+use mini_raft_protocol::{Configuration, Entry, EntryId, NodeId, Payload};
 use serde_json::{Value, json};
 
 use crate::commands::kv::insert_value;

@@ -4,9 +4,9 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use mini_raft_core::raft::{Breaks, Rule};
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::swarm::{Finding, draw_without, minimize, unmask};
+use mini_raft_protocol::{Breaks, Rule};
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::swarm::{Finding, draw_without, minimize, unmask};
 use serde_json::{Value, json};
 
 use crate::commands::rules;

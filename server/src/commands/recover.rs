@@ -6,12 +6,12 @@ use std::process::ExitCode;
 
 use anyhow::{Context, anyhow, bail, ensure};
 use mini_raft_cli::shell::shell_word;
-use mini_raft_core::raft::NodeId;
 use mini_raft_harness::cluster::manifest::Manifest;
 use mini_raft_node::backup::{BackupHead, BadBackup, Recovery, RecoveryError, Survivor, SurvivorRole};
 use mini_raft_node::platform::os;
 use mini_raft_node::settings::PEERS_MAX;
 use mini_raft_node::storage::{RealFiles, refuse_occupied};
+use mini_raft_protocol::NodeId;
 use serde_json::{Value, json};
 
 use crate::output::progress;

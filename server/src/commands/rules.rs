@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use mini_raft_core::raft::{Breaks, Rule};
+use mini_raft_protocol::{Breaks, Rule};
 use serde_json::json;
 
 use crate::OutputFormat;

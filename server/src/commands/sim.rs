@@ -10,13 +10,13 @@ use std::sync::atomic::Ordering;
 
 use anyhow::{Context, bail};
 use mini_raft_audit::MessageWriter;
-use mini_raft_core::play::{Report, play};
-use mini_raft_core::scenario::{self, Scenario, limits};
-use mini_raft_core::sim::Event;
-use mini_raft_core::sim::event::Violation;
-use mini_raft_core::text::escaped_json;
-use mini_raft_core::time::Micros;
-use mini_raft_core::trace::{Summary, TraceWriter};
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::Event;
+use mini_raft_sim::cluster::event::Violation;
+use mini_raft_sim::scenario::{self, Scenario, limits};
+use mini_raft_sim::scenario_runner::{Report, play};
+use mini_raft_sim::text::escaped_json;
+use mini_raft_sim::trace::{Summary, TraceWriter};
 use moved_end::MovedEnd;
 
 use crate::output::file::{Content, OutputFile};
@@ -375,7 +375,7 @@ fn seconds(span: Micros) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::scenario::Scenario;
+    use mini_raft_sim::scenario::Scenario;
 
     use super::{Destination, Size, as_text, simulate};
     use crate::output::text::Style;

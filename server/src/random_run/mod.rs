@@ -16,12 +16,12 @@ mod targets;
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use mini_raft_core::raft::{Fact, TransferFailure};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::scenario::{Scenario, Step, limits};
-use mini_raft_core::sim::{Command, Event, EventKind, Status, Target, World};
-use mini_raft_core::swarm::draw;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, TransferFailure};
+use mini_raft_sim::cluster::{Command, Event, EventKind, Status, Target, World};
+use mini_raft_sim::scenario::{Scenario, Step, limits};
+use mini_raft_sim::swarm::draw;
 
 /// The random number stream for the waits.
 const STREAM: u64 = 0x3a17;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::{Command, Status, Target, World};
+use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::cluster::{Command, Status, Target, World};
 
 /// Returns the commands to try for a drawn one, the most similar first. There are none if it has nothing to do.
 pub(super) fn choices(drawn: &Command, world: &World, rng: &mut Rng) -> Vec<Command> {

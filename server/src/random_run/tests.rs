@@ -1,6 +1,6 @@
 use std::collections::BTreeMap;
 
-use mini_raft_core::play::play;
+use mini_raft_sim::scenario_runner::play;
 
 use super::*;
 

@@ -5,8 +5,8 @@
 use std::process::Command;
 use std::sync::Arc;
 
-use mini_raft_core::raft::*;
 use mini_raft_node::wire::codec::{decode, decode_json, encode, encode_json};
+use mini_raft_protocol::*;
 use mini_raft_tests::damage::{Damage, damaged};
 use mini_raft_tests::memory::{self, PeakAlloc};
 use proptest::prelude::*;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::scenario::{Scenario, library};
-use mini_raft_core::sim::event::MessageKind;
-use mini_raft_core::sim::{Event, EventKind, NetworkPayload, World};
-use mini_raft_core::swarm;
 use mini_raft_node::wire::codec::{as_sent, decode, decode_json, encode, encode_json};
+use mini_raft_sim::cluster::event::MessageKind;
+use mini_raft_sim::cluster::{Event, EventKind, NetworkPayload, World};
+use mini_raft_sim::scenario::{Scenario, library};
+use mini_raft_sim::swarm;
 use mini_raft_tests::short_or_full;
 
 /// So many random runs, with disks lost, members changed and leaders deposed.

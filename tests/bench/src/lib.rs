@@ -1,9 +1,9 @@
 //! The simulator at work, for measuring: natively in `src/bin/simulator.rs`, and as wasm in `scripts/bench-sim.mjs`,
 //! which calls [`simulate_seconds`].
 
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::{Scenario, builtin};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::scenario::{Scenario, builtin};
 
 /// The scenario that the page opens with.
 pub fn opening() -> Scenario {

@@ -16,7 +16,7 @@ use std::process::Command;
 use std::time::Instant;
 
 use load::Load;
-use mini_raft_core::raft::Paper;
+use mini_raft_protocol::Paper;
 
 /// How often each is measured; the median counts.
 const ROUNDS: usize = 7;

@@ -3,11 +3,11 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use mini_raft_core::raft::{
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{
     Config, Configuration, Entry, HardState, Input, Node, NodeId, Output, Payload, Persistent, Proposal,
     ProposalId, RoleName, Rule, Rules, Write, WriteId,
 };
-use mini_raft_core::time::Micros;
 
 use crate::load::{self, Applied, NODES, command};
 

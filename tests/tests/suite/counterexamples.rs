@@ -10,12 +10,12 @@ use std::env;
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use mini_raft_core::counterexample::{Aim, explain, kept, name, search, shrink, stored};
-use mini_raft_core::raft::Rule;
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::swarm::{Exercise, examine};
-use mini_raft_core::time::Micros;
+use mini_raft_course::counterexample::{Aim, explain, kept, name, search, shrink, stored};
+use mini_raft_protocol::Rule;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::swarm::{Exercise, examine};
 use mini_raft_tests::files::root;
 use mini_raft_tests::search::filter_map;
 use mini_raft_tests::short_or_full;

@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::play::fingerprint;
-use mini_raft_core::scenario;
+use mini_raft_sim::scenario;
+use mini_raft_sim::scenario_runner::fingerprint;
 use mini_raft_tests::files::{read, root};
 use mini_raft_tests::played::builtin;
 use mini_raft_tests::short_or_full;

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::counterexample::{Aim, stored};
-use mini_raft_core::play::play;
-use mini_raft_core::raft::Rule;
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::swarm::draw_without;
-use mini_raft_core::time::Micros;
+use mini_raft_course::counterexample::{Aim, stored};
+use mini_raft_protocol::Rule;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::scenario_runner::play;
+use mini_raft_sim::swarm::draw_without;
 use mini_raft_tests::search::for_each_seed;
 use mini_raft_tests::short_or_full;
 

@@ -3,13 +3,13 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::Outcome;
-use mini_raft_core::play::fingerprint;
-use mini_raft_core::raft::{Body, EntryId, Fact, NodeId, Term};
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::event::{MessageKind, SnapshotOrigin};
-use mini_raft_core::sim::{Endpoint, EventKind, NetworkPayload};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, EntryId, Fact, NodeId, Term};
+use mini_raft_sim::cluster::event::{MessageKind, SnapshotOrigin};
+use mini_raft_sim::cluster::{Endpoint, EventKind, NetworkPayload};
+use mini_raft_sim::kv::Outcome;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::scenario_runner::fingerprint;
 use mini_raft_tests::files::read;
 use mini_raft_tests::played::{Played, became_leader};
 

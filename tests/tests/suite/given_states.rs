@@ -1,14 +1,13 @@
 //! Runs that begin with given disks: Raft keeps its properties from there, and the checks still find what is wrong.
 
-use mini_raft_core::check::Property;
-use mini_raft_core::play::play;
-use mini_raft_core::raft::Rule;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::swarm::{Exercise, Wrong, examine, minimize};
-use mini_raft_core::time::Micros;
-use mini_raft_tests::given_states;
+use mini_raft_protocol::Rule;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::check::Property;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::scenario_runner::play;
+use mini_raft_sim::swarm::{Exercise, Wrong, examine, minimize};
 use mini_raft_tests::search::for_each_seed;
-use mini_raft_tests::short_or_full;
+use mini_raft_tests::{given_states, short_or_full};
 
 /// The seeds of the random runs. `MINI_RAFT_GIVEN_STATES` sets their number.
 fn seeds() -> std::ops::Range<u64> {

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::metrics::{Metrics, WINDOW_SECONDS};
-use mini_raft_core::raft::{Fact, Index, NodeId, RoleName, Term};
-use mini_raft_core::sim::event::SnapshotOrigin;
-use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, Index, NodeId, RoleName, Term};
+use mini_raft_sim::cluster::event::SnapshotOrigin;
+use mini_raft_sim::cluster::{Event, EventKind, NetworkPayload};
+use mini_raft_sim::metrics::{Metrics, WINDOW_SECONDS};
 use mini_raft_tests::played::{Played, became_leader, builtin};
 
 /// §5.2: one of several nodes without a leader wins term 1, and all others follow it from then on.

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::raft::{Configuration, Index, Node, NodeId, Payload, RoleName, Switchable, Term};
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::Machine;
-use mini_raft_core::swarm::draw;
+use mini_raft_protocol::{Configuration, Index, Node, NodeId, Payload, RoleName, Switchable, Term};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::Machine;
+use mini_raft_sim::swarm::draw;
 use mini_raft_tests::search::for_each_seed;
 use mini_raft_tests::short_or_full;
 

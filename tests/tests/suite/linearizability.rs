@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 
-use mini_raft_core::kv::{Op, Outcome};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::event::ClientError;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::cluster::event::ClientError;
+use mini_raft_sim::kv::{Op, Outcome};
 use mini_raft_tests::client_history::{
     ClientHistory, Happening, Verdict, Whole, apply, made_up, operations, spoil, verdict,
 };

@@ -4,7 +4,7 @@
 //! kinds of faults. All checks watch the run. After some seconds, the faults end, and within a time limit there must be
 //! a leader and a new commit. The test also counts the faults of all seeds, to ensure that they really happened.
 
-use mini_raft_core::swarm::{Exercise, draw, examine};
+use mini_raft_sim::swarm::{Exercise, draw, examine};
 use mini_raft_tests::played::Played;
 use mini_raft_tests::search::for_each_seed;
 use mini_raft_tests::short_or_full;

@@ -1,8 +1,8 @@
 //! Plays the tables of `docs/protocol.md`: the script or scenario beside each switch fails without its rule.
 
-use mini_raft_core::play::play;
-use mini_raft_core::raft::Rule;
-use mini_raft_core::scenario::Scenario;
+use mini_raft_protocol::Rule;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::scenario_runner::play;
 use mini_raft_tests::files::{read, root};
 
 const PAGE: &str = "docs/protocol.md";

@@ -1,14 +1,14 @@
 //! The sheets of questions between the lessons: each question has an answer, and the answer is what happens in runs.
 
-use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::lesson::{Decision, Lesson, Logs, Mark, Question, library, sheets};
-use mini_raft_core::raft::{EntryId, Index, Log, NodeId};
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Command, Machine, Setup, Target};
-use mini_raft_core::swarm;
-use mini_raft_core::time::Micros;
 use mini_raft_course::answer::AnswerPart;
+use mini_raft_course::lesson::{Decision, Lesson, Logs, Mark, Question, library, sheets};
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Index, Log, NodeId};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Machine, Setup, Target};
+use mini_raft_sim::kv::{ClientId, Op};
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::swarm;
 use mini_raft_tests::files::read;
 use mini_raft_tests::played::Played;
 

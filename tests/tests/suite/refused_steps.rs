@@ -1,7 +1,7 @@
 //! A scenario's step that fails is reported with the reason.
 
-use mini_raft_core::play::play;
-use mini_raft_core::scenario::Scenario;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::scenario_runner::play;
 
 /// This holds whether the servers refuse the step at once or give up later.
 #[test]

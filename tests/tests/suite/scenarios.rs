@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::check::Property;
-use mini_raft_core::play::play;
-use mini_raft_core::raft::{Body, Rule};
-use mini_raft_core::scenario::{self, Scenario};
-use mini_raft_core::sim::{Command, Endpoint, EventKind, NetworkPayload};
+use mini_raft_protocol::{Body, Rule};
+use mini_raft_sim::check::Property;
+use mini_raft_sim::cluster::{Command, Endpoint, EventKind, NetworkPayload};
+use mini_raft_sim::scenario::{self, Scenario};
+use mini_raft_sim::scenario_runner::play;
 use mini_raft_tests::files::files_below;
 
 macro_rules! scenarios {

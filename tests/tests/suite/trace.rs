@@ -1,15 +1,13 @@
 //! A trace contains enough information to check a run. An independent program that knows only the format finds no
 //! problem in the library's runs, and finds the problem if a line is changed.
 
-use mini_raft_core::play::play;
-use mini_raft_core::replay;
-use mini_raft_core::scenario::{self, Check, Scenario};
-use mini_raft_core::time::Micros;
-use mini_raft_core::trace::TraceWriter;
-use mini_raft_tests::given_states;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::scenario::{self, Check, Scenario};
+use mini_raft_sim::scenario_runner::play;
+use mini_raft_sim::trace::TraceWriter;
+use mini_raft_sim::trace_reader;
 use mini_raft_tests::played::builtin;
-use mini_raft_tests::reference_checker;
-use mini_raft_tests::short_or_full;
+use mini_raft_tests::{given_states, reference_checker, short_or_full};
 
 fn trace_of(scenario: &Scenario) -> String {
     let mut trace = String::new();
@@ -182,7 +180,7 @@ fn a_run_from_given_disks_is_checked_and_repeated() {
         scenario.end_at(scenario.until.min(Micros::from_millis(1_500)));
         let trace = trace_of(&scenario);
         assert_eq!(reference_checker::complaints(&trace), [""; 0], "seed {seed}");
-        let read = replay::simulated(&trace).expect("it is a trace").expect("its scenario is right");
+        let read = trace_reader::simulated(&trace).expect("it is a trace").expect("its scenario is right");
         assert!(trace_of(&read.scenario) == trace, "seed {seed}");
     }
     let lines: Vec<String> =

@@ -1,10 +1,10 @@
 //! A run never panics, whatever rules its scenario leaves out: a link to such a scenario must not crash the page. The
 //! checks report what the run violates.
 
-use mini_raft_core::raft::Rule;
-use mini_raft_core::rng::Rng;
-use mini_raft_core::run::Run;
-use mini_raft_core::swarm::draw;
+use mini_raft_protocol::Rule;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::swarm::draw;
 use mini_raft_tests::short_or_full;
 
 /// Maximum number of rules that a run leaves out.

@@ -14,10 +14,10 @@ mod translate;
 
 use std::fmt::Write as _;
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::scenario::{self, Scenario};
-use mini_raft_core::sim::Command;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::Command;
+use mini_raft_sim::scenario::{self, Scenario};
 
 use message::Commands;
 pub use message::{Message, Server, list};

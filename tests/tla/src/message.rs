@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use mini_raft_core::raft::{
+use mini_raft_protocol::{
     AppendOutcome, Body, Entry as RaftEntry, EntryId, Index, Message as RaftMessage, NodeId, Payload,
 };
 

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use mini_raft_core::raft::{NodeId, Write, WriteId};
+use mini_raft_protocol::{NodeId, Write, WriteId};
 
 use super::recording::Kept;
 

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::{Entry, Fact, RoleReason};
-use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
+use mini_raft_protocol::{Entry, Fact, RoleReason};
+use mini_raft_sim::cluster::{Event, EventKind, NetworkPayload};
 
 use super::message::{Commands, Message, Server};
 use super::recording::{Part, Recording};

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use mini_raft_core::raft::{Entry, EntryId, NodeId, RoleName, Write, WriteId};
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Event, EventKind, Machine, NetworkPayload};
+use mini_raft_protocol::{Entry, EntryId, NodeId, RoleName, Write, WriteId};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Event, EventKind, Machine, NetworkPayload};
+use mini_raft_sim::scenario::Scenario;
 
 use super::message::Server;
 

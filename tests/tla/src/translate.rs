@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mini_raft_core::raft::{Configuration, EntryId, Fact, NodeId, RoleName};
-use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Configuration, EntryId, Fact, NodeId, RoleName};
+use mini_raft_sim::cluster::{Event, EventKind, NetworkPayload};
 
 use super::Step;
 use super::message::{Commands, Content, Entry, Message, Server, list};

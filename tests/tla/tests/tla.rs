@@ -5,13 +5,12 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use mini_raft_core::raft::{Index, Rule};
-use mini_raft_core::scenario::{self, Scenario};
-use mini_raft_core::swarm;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, Rule};
+use mini_raft_sim::scenario::{self, Scenario};
+use mini_raft_sim::swarm;
 use mini_raft_tests::files::root;
-use mini_raft_tests::given_states;
-use mini_raft_tests::short_or_full;
+use mini_raft_tests::{given_states, short_or_full};
 use mini_raft_tla::{Behaviour, Step, judged, loses_a_disk};
 use tla_checker::checker::{CheckResult, check};
 use tla_checker::load::prepare_from_path;

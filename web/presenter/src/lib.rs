@@ -66,10 +66,10 @@ pub mod text;
 /// or match a node, a message or an event of Raft.
 pub mod shared {
     pub use mini_raft_audit::{Evidence, Finding, Hint};
-    pub use mini_raft_core::check::Property;
-    pub use mini_raft_core::kv::Op;
-    pub use mini_raft_core::scenario::library;
-    pub use mini_raft_core::scenario::link::text_to_link;
-    pub use mini_raft_core::text::{Utf16, from_utf8};
-    pub use mini_raft_core::time::Micros;
+    pub use mini_raft_protocol::time::Micros;
+    pub use mini_raft_sim::check::Property;
+    pub use mini_raft_sim::kv::Op;
+    pub use mini_raft_sim::scenario::library;
+    pub use mini_raft_sim::scenario::link::text_to_link;
+    pub use mini_raft_sim::text::{Utf16, from_utf8};
 }

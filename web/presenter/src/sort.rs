@@ -34,7 +34,7 @@ fn origins(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usiz
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::rng::Rng;
+    use mini_raft_protocol::rng::Rng;
 
     use super::*;
 

@@ -4,8 +4,8 @@
 //! in `moves::by_hand::start` and `TypedNames::of`, and `session/course/stored_answers.rs` reads stored answers.
 //! Also, `faq/mod.rs` of that crate recognises a common question without a run by its wording.
 
-use mini_raft_core::counterexample::Aim;
-use mini_raft_core::scenario::Scenario;
+use mini_raft_course::counterexample::Aim;
+use mini_raft_sim::scenario::Scenario;
 
 /// The name of Play's scenario, and its description for each script of its client.
 pub(crate) const PLAY: &str = "Five servers keep the same data";
@@ -75,8 +75,8 @@ pub(crate) fn introduces_moment(before: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::counterexample::stored;
-    use mini_raft_core::raft::Rule;
+    use mini_raft_course::counterexample::stored;
+    use mini_raft_protocol::Rule;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! The settings of a world. Together with the commands given to it, they determine a run.
 
-use mini_raft_protocol::rules::Rule;
+use mini_raft_protocol::Rule;
 use mini_raft_protocol::time::Micros;
 use serde::Serialize;
 

@@ -1,8 +1,7 @@
 //! Reads scenarios from JSON, except for their steps, expectations and given disks.
 
-use mini_raft_protocol::NodeId;
-use mini_raft_protocol::rules::Rule;
 use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{NodeId, Rule};
 use serde_json::Value;
 
 use super::fields::{self, Field, Mistakes, Object, quote};

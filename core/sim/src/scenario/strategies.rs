@@ -1,7 +1,6 @@
 //! Random parts of scenarios, for the tests of the format.
 
-use mini_raft_protocol::rules::Rule;
-use mini_raft_protocol::{Index, NodeId, RoleName, Term};
+use mini_raft_protocol::{Index, NodeId, RoleName, Rule, Term};
 use proptest::prelude::*;
 
 use super::*;

@@ -10,9 +10,9 @@ use std::process::ExitCode;
 use std::time::Instant;
 
 use anyhow::{Context, bail, ensure};
-use mini_raft_core::raft::Rule;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::swarm::{Minimized, Wrong, minimize};
+use mini_raft_protocol::Rule;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::swarm::{Minimized, Wrong, minimize};
 use report::{SearchReport, Smallest};
 use search::{FailedRun, Search};
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use mini_raft_cli::shell::shell_word;
-use mini_raft_core::swarm::{Finding, Minimized, Wrong};
+use mini_raft_sim::swarm::{Finding, Minimized, Wrong};
 use serde_json::{Value, json};
 
 use super::Args;

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::mpsc::Receiver;
 
-use mini_raft_core::raft::Rule;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::swarm::{Exercise, Finding, examine};
+use mini_raft_protocol::Rule;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::swarm::{Exercise, Finding, examine};
 
 use crate::{parallel, random_run};
 

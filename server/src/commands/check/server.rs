@@ -9,11 +9,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use mini_raft_core::rng::Rng;
 use mini_raft_harness::simulation::event_log::EventLog;
 use mini_raft_harness::simulation::plan::SimulationPlan;
 use mini_raft_harness::simulation::run::{self, RunReport, play, smallest};
 use mini_raft_node::recording;
+use mini_raft_protocol::rng::Rng;
 use serde_json::json;
 
 use super::report::{as_rows, columns};

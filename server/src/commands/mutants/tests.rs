@@ -5,7 +5,7 @@
 //! without any hint where to search. These tests run each seed again: without the rule, the run fails as before, and
 //! with all rules, nothing is wrong.
 
-use mini_raft_core::swarm::{Exercise, examine};
+use mini_raft_sim::swarm::{Exercise, examine};
 use mini_raft_tests::mutants::{Row, rows};
 use mini_raft_tests::search::filter_map;
 

@@ -1,8 +1,8 @@
 //! `--until-ms`: gives a scenario another end, and keeps the report true to the scenario that the user has.
 
-use mini_raft_core::play::{Report, Verdict};
-use mini_raft_core::scenario::{Check, Expect, Scenario};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::scenario::{Check, Expect, Scenario};
+use mini_raft_sim::scenario_runner::{Report, Verdict};
 
 /// What the new end has changed in a scenario.
 #[derive(Debug, Default)]
@@ -83,8 +83,8 @@ fn expected_violations(check: &Check) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::play::play;
-    use mini_raft_core::scenario::builtin;
+    use mini_raft_sim::scenario::builtin;
+    use mini_raft_sim::scenario_runner::play;
 
     use super::*;
 

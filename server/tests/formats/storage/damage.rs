@@ -1,7 +1,7 @@
 //! Changed bytes, and files that were cut or removed.
 
-use mini_raft_core::raft::{Entry, Index, Persistent};
 use mini_raft_node::storage::{ProblemKind, UnusableDirectory};
+use mini_raft_protocol::{Entry, Index, Persistent};
 use mini_raft_tests::short_or_full;
 
 use super::workload::{Model, Step, apply, life, open};

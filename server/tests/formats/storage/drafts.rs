@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::{EntryId, Snapshot, Write};
+use mini_raft_protocol::{EntryId, Snapshot, Write};
 
 use super::workload::{command, no_write, open};
 use mini_raft_harness::simulation::disk::{Loss, MemoryDisk};

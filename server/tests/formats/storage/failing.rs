@@ -2,8 +2,8 @@
 
 use std::io::ErrorKind;
 
-use mini_raft_core::raft::Write;
 use mini_raft_node::storage::WriteError;
+use mini_raft_protocol::Write;
 use mini_raft_tests::short_or_full;
 
 use super::workload::{Model, Step, apply, life, no_write, open};

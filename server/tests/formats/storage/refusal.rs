@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-use mini_raft_core::raft::{NodeId, Persistent};
 use mini_raft_node::storage::{DirectoryOwner, ProblemKind, Storage, StorageOptions, UnusableDirectory};
+use mini_raft_protocol::{NodeId, Persistent};
 
 use super::workload::{command, identity, options};
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::{Configuration, EntryId, HardState, Index, NodeId, Snapshot, Term, Write};
 use mini_raft_node::storage::{Acknowledged, ProblemKind, Storage, UnusableDirectory};
+use mini_raft_protocol::{Configuration, EntryId, HardState, Index, NodeId, Snapshot, Term, Write};
 
 use super::workload::{command, no_write, open};
 use mini_raft_harness::simulation::disk::{BAD_SECTOR, Loss, MemoryDisk};

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use mini_raft_core::raft::{
-    Configuration, Entry, EntryId, HardState, Incarnation, Index, NodeId, Payload, Persistent, Snapshot,
-    Term, Write, WriteId,
-};
 use mini_raft_node::storage::{
     DirectoryOwner, Recovered, Storage, StorageOptions, UnusableDirectory, WriteError,
+};
+use mini_raft_protocol::{
+    Configuration, Entry, EntryId, HardState, Incarnation, Index, NodeId, Payload, Persistent, Snapshot,
+    Term, Write, WriteId,
 };
 
 use super::rng::Rng;

@@ -4,14 +4,14 @@
 use std::sync::Arc;
 
 use axum::http::{Method, StatusCode};
-use mini_raft_core::raft::{Index, NodeId};
-use mini_raft_core::replay::Reader;
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::Status;
-use mini_raft_core::time::Micros;
 use mini_raft_node::client::feed::{FeedItem, FeedSubscription};
 use mini_raft_node::client::view::ClusterView;
 use mini_raft_node::client::{ApiRequest, Http, NodeUrl};
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, NodeId};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::Status;
+use mini_raft_sim::trace_reader::Reader;
 use serde_json::{Value, json};
 
 use crate::fixture::{BlockOn, Deadline, STEADY, TIMEOUT, TestCluster};

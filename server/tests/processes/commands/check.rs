@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::replay::Reader;
-use mini_raft_core::run::Run;
-use mini_raft_core::time::Micros;
 use mini_raft_harness::simulation::fault::SimulatedFault;
 use mini_raft_harness::simulation::plan::SimulationPlan;
-use mini_raft_tests::reference_checker;
-use mini_raft_tests::short_or_full;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::trace_reader::Reader;
+use mini_raft_tests::{reference_checker, short_or_full};
 use serde_json::Value;
 
 use crate::fixture::{Launch, Scratch, mini_raft, run, run_with_input, stderr, stdout};

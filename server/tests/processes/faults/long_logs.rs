@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
-use mini_raft_core::raft::{Entry, HardState, Index, NodeId, Payload, Term, Write, WriteId};
 use mini_raft_node::client::ApiRequest;
 use mini_raft_node::storage::{Acknowledged, DirectoryOwner, Storage, StorageOptions};
 use mini_raft_node::store::{Condition, StoreCommand, StoreOp};
+use mini_raft_protocol::{Entry, HardState, Index, NodeId, Payload, Term, Write, WriteId};
 use mini_raft_tests::short_or_full;
 use rustix::process::Signal;
 use serde_json::Value;

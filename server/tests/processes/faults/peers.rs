@@ -6,10 +6,9 @@ use std::net::TcpListener;
 use bytes::Bytes;
 use data_encoding::BASE64URL_NOPAD;
 use hyper::Method;
-use mini_raft_core::raft::message::{Body, Message, RequestVote};
-use mini_raft_core::raft::{EntryId, Index, NodeId, Term};
 use mini_raft_node::client::{ApiRequest, NodeStatus, Reply};
 use mini_raft_node::wire::{BootId, Hello, Nonce, PeerIdentity, Secret, Signer};
+use mini_raft_protocol::{Body, EntryId, Index, Message, NodeId, RequestVote, Term};
 
 use crate::fixture::{STEADY, TIMEOUT, TestCluster, eventually, problem};
 

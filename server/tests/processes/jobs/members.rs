@@ -4,8 +4,8 @@ use std::fs;
 use std::io::{Read, Write};
 use std::net::TcpListener;
 
-use mini_raft_core::replay::Reader;
 use mini_raft_node::storage::{RealFiles, Remembered};
+use mini_raft_sim::trace_reader::Reader;
 
 use super::site::{CONFIG_FLAG, MACHINES};
 use super::{Site, Writer, manual};

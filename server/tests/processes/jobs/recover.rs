@@ -4,11 +4,11 @@ use std::fs;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use mini_raft_core::replay::Reader;
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
 use mini_raft_node::client::CallFailure;
 use mini_raft_node::client::kv::{RequestedConsistency, WriteCondition};
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::timeline::Timeline;
+use mini_raft_sim::trace_reader::Reader;
 use mini_raft_tests::released::{unpacked, versions};
 use serde_json::Value;
 

@@ -11,13 +11,13 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use mini_raft_bench::{opening, simulate};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::swarm::{Exercise, draw, examine};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
 use mini_raft_map::SharedMap;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::swarm::{Exercise, draw, examine};
+use mini_raft_sim::timeline::Timeline;
 use peak_alloc::PeakAlloc;
 
 #[global_allocator]
@@ -75,7 +75,7 @@ fn log_length() {
 }
 
 /// Plays until some log has so many entries, snapshots included.
-fn play_to(run: &mut Run, length: u64, events: &mut Vec<mini_raft_core::sim::Event>) {
+fn play_to(run: &mut Run, length: u64, events: &mut Vec<mini_raft_sim::cluster::Event>) {
     let longest = |run: &Run| {
         let nodes = run.world().machines().iter().filter_map(|machine| machine.node());
         nodes.map(|node| node.log().last().index.0).max().unwrap_or(0)

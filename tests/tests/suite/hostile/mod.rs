@@ -5,7 +5,7 @@
 
 mod victim;
 
-use mini_raft_core::raft::{Fact, RoleName};
+use mini_raft_protocol::{Fact, RoleName};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::*;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::*;
 use proptest::prelude::*;
 
 /// An input to the node, or an event of its environment.

@@ -6,12 +6,12 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::{Index, NodeId};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::Endpoint;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::moves::{Move, SmallMove};
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{Index, NodeId};
+use mini_raft_sim::cluster::Endpoint;
 
 use super::checked::{Check, CommitCheck, Sign, Standing, VoteCheck};
 use super::commit::{Commit, commit_of};

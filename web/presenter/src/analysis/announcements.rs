@@ -1,8 +1,8 @@
 //! What a screen reader may be told as the run goes on, and whether that is still true when its turn comes.
 
-use mini_raft_core::raft::{NodeId, RoleName};
-use mini_raft_core::sim::{Event, EventKind, Status};
 use mini_raft_course::experiments::acts_for_visitor;
+use mini_raft_protocol::{NodeId, RoleName};
+use mini_raft_sim::cluster::{Event, EventKind, Status};
 use mini_raft_sim::servers::{has_broken_link, reaches_majority, works};
 
 use super::Analysis;

@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use mini_raft_core::kv::{Op, Outcome};
-use mini_raft_core::raft::{Entry, Term};
-use mini_raft_core::sim::{EventKind, Machine};
+use mini_raft_protocol::{Entry, Term};
+use mini_raft_sim::cluster::{EventKind, Machine};
+use mini_raft_sim::kv::{Op, Outcome};
 
 use super::data::{LOOK_BACK, Repeat, op_of, repeat};
 use super::{Analysis, BRIEFLY, EVENTS_MAX};

@@ -1,7 +1,7 @@
 //! What became of the requests with which a server last asked for votes or pre-votes.
 
-use mini_raft_core::raft::{Body, Fact, Message, Node, NodeId, RoleName, Switchable, Term, VoteRefusal};
-use mini_raft_core::sim::{DropReason, Event, EventKind, NetworkPayload};
+use mini_raft_protocol::{Body, Fact, Message, Node, NodeId, RoleName, Switchable, Term, VoteRefusal};
+use mini_raft_sim::cluster::{DropReason, Event, EventKind, NetworkPayload};
 
 use super::Analysis;
 use crate::history::past_events::Past;

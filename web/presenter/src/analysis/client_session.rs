@@ -1,8 +1,8 @@
 //! What the servers remember of the one client that has asked twice, or may do so (§8).
 
-use mini_raft_core::kv::{ClientId, KvCommand};
-use mini_raft_core::raft::{Index, Node, Switchable};
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_protocol::{Index, Node, Switchable};
+use mini_raft_sim::cluster::{Machine, World};
+use mini_raft_sim::kv::{ClientId, KvCommand};
 
 use super::data::{LOOK_BACK, Repeat, command, repeat};
 use super::servers;

@@ -1,12 +1,12 @@
 //! Whether an entry is committed, what it waits for, where it is, and whether it can still be lost.
 
-use mini_raft_core::raft::{
-    AppendOutcome, Body, Entry, EntryId, Index, Log, Message, Node, NodeId, Rule, Rules, Switchable, Term,
-};
-use mini_raft_core::sim::{Machine, NetworkPayload, Status, World};
 use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::risk::{Risk, risk};
 use mini_raft_course::what_if::safety::ruled_out_by;
+use mini_raft_protocol::{
+    AppendOutcome, Body, Entry, EntryId, Index, Log, Message, Node, NodeId, Rule, Rules, Switchable, Term,
+};
+use mini_raft_sim::cluster::{Machine, NetworkPayload, Status, World};
 use mini_raft_sim::servers::{is_committed, log_of, running, works};
 
 use super::tally::{Count, Quorum, counts_of};

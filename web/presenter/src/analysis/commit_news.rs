@@ -1,7 +1,7 @@
 //! The news in a commit, which may cover several entries.
 
-use mini_raft_core::raft::{Entry, EntryId, Index, Payload};
-use mini_raft_core::sim::Event;
+use mini_raft_protocol::{Entry, EntryId, Index, Payload};
+use mini_raft_sim::cluster::Event;
 
 use super::data::command;
 use super::news::{CommitKind, News};

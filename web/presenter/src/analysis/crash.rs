@@ -1,7 +1,7 @@
 //! Finds out what a node would lose if it crashed now: the state that it has not synced yet.
 
-use mini_raft_core::raft::{HardState, Index, NodeId, Term};
-use mini_raft_core::sim::Machine;
+use mini_raft_protocol::{HardState, Index, NodeId, Term};
+use mini_raft_sim::cluster::Machine;
 
 /// The part of a node's persistent state that a crash would lose. The disk may still keep some of the oldest unsynced
 /// writes.

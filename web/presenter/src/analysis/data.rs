@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use mini_raft_core::kv::{ClientId, KvCommand, KvMachine, Op};
-use mini_raft_core::raft::{Entry, EntryId, Index, Log, NodeId, Rule, Rules};
-use mini_raft_core::sim::{EventKind, Machine, World};
+use mini_raft_protocol::{Entry, EntryId, Index, Log, NodeId, Rule, Rules};
+use mini_raft_sim::cluster::{EventKind, Machine, World};
+use mini_raft_sim::kv::{ClientId, KvCommand, KvMachine, Op};
 
 use super::{A_WHILE, Analysis};
 pub use crate::history::writes::command;

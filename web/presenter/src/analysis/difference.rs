@@ -1,8 +1,8 @@
 //! Harmless differences between servers, which a visitor may mistake for a violation: two leaders, or logs that differ.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::safety::guarantees_hold;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::servers::{log_of, reaches};
 
 use super::membership::{MemberKind, member};

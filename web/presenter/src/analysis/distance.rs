@@ -1,9 +1,9 @@
 //! How long messages take between sites, how far a leader is from a majority, and how long a client has waited.
 
-use mini_raft_core::raft::{Node, NodeId, Rule, Switchable};
-use mini_raft_core::sim::{Client, Status, World};
-use mini_raft_core::time::Micros;
 use mini_raft_course::sites::Site;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Node, NodeId, Rule, Switchable};
+use mini_raft_sim::cluster::{Client, Status, World};
 use mini_raft_sim::servers::has_lost_disk;
 
 use super::tally::{Count, counts_of};

@@ -2,10 +2,10 @@
 
 use std::cmp::Reverse;
 
-use mini_raft_core::raft::{Node, NodeId, RoleName, Switchable};
-use mini_raft_core::sim::{Machine, Status, World};
-use mini_raft_core::time::Micros;
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, ballot};
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Node, NodeId, RoleName, Switchable};
+use mini_raft_sim::cluster::{Machine, Status, World};
 use mini_raft_sim::safe_entries::is_elected;
 use mini_raft_sim::servers::{configuration_of, has_lost_disk, reaches, voting_node};
 

@@ -1,8 +1,8 @@
 //! How the latest election stands: whether somebody can still win it.
 
-use mini_raft_core::raft::{Body, Node, NodeId, RoleName, Rule, Rules, Switchable};
-use mini_raft_core::sim::{NetworkPayload, World};
 use mini_raft_course::what_if::ballot::{ballot, wins_present_term};
+use mini_raft_protocol::{Body, Node, NodeId, RoleName, Rule, Rules, Switchable};
+use mini_raft_sim::cluster::{NetworkPayload, World};
 use mini_raft_sim::servers::{reaches, reaches_majority};
 
 use super::Analysis;

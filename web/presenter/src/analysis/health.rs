@@ -1,6 +1,6 @@
 //! The states of a cluster, summed up in one verdict.
 
-use mini_raft_core::raft::{NodeId, RoleName};
+use mini_raft_protocol::{NodeId, RoleName};
 use mini_raft_sim::servers::{are_connected, groups, reaches};
 
 use super::election::SlowNetwork;

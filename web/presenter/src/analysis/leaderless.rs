@@ -1,8 +1,8 @@
 //! What to expect while there is no leader.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::{Status, World};
 use mini_raft_course::what_if::ballot::Ballot;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::{Status, World};
 use mini_raft_sim::servers::has_lost_disk;
 
 use super::Analysis;

@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use mini_raft_core::raft::{Fact, NodeId, Term};
-use mini_raft_core::sim::{Command, EventKind, Machine, Status, Target};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, NodeId, Term};
+use mini_raft_sim::cluster::{Command, EventKind, Machine, Status, Target};
 
 use super::Analysis;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::{EntryId, Fact, Index, Node, NodeId, RoleName};
-use mini_raft_core::sim::{DropReason, Endpoint, Event, EventKind, Flight};
+use mini_raft_protocol::{EntryId, Fact, Index, Node, NodeId, RoleName};
+use mini_raft_sim::cluster::{DropReason, Endpoint, Event, EventKind, Flight};
 use mini_raft_sim::servers::{log_of, reaches, running};
 
 use super::Analysis;

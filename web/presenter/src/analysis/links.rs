@@ -1,7 +1,7 @@
 //! What keeps servers apart: links that are cut, and links that lose every message.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::World;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::World;
 use mini_raft_sim::servers::groups;
 
 pub(crate) fn has_cuts(world: &World) -> bool {

@@ -1,10 +1,10 @@
 //! What has lately happened to each log: what its server has compared, and what came of that.
 
-use mini_raft_core::raft::{Entry, EntryId, Fact, Index, NodeId, RoleName, Term, VoteRefusal};
-use mini_raft_core::sim::{Event, EventKind, Machine, World};
 use mini_raft_course::what_if::repair::Back;
 use mini_raft_course::what_if::risk::Risk;
 use mini_raft_course::what_if::safety::guarantees_hold;
+use mini_raft_protocol::{Entry, EntryId, Fact, Index, NodeId, RoleName, Term, VoteRefusal};
+use mini_raft_sim::cluster::{Event, EventKind, Machine, World};
 use mini_raft_sim::servers::log_of;
 
 use super::commit::fate;

@@ -1,8 +1,8 @@
 //! Why a committed entry survives an election: the servers that have it and those that can vote are two majorities, so
 //! some server is in both (§5.4).
 
-use mini_raft_core::raft::{EntryId, Log, NodeId};
-use mini_raft_core::sim::{Status, World};
+use mini_raft_protocol::{EntryId, Log, NodeId};
+use mini_raft_sim::cluster::{Status, World};
 use mini_raft_sim::servers::{configuration_of, has_lost_disk, log_of};
 
 use super::tally::majority_of;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::{Configuration, Node, NodeId, Payload, RoleName, Switchable};
+use mini_raft_protocol::{Configuration, Node, NodeId, Payload, RoleName, Switchable};
 use mini_raft_sim::servers::committed_up_to;
 
 use super::{Analysis, servers};

@@ -1,7 +1,7 @@
 //! Whether a server belongs to the cluster, and whether it votes.
 
-use mini_raft_core::raft::{Node, NodeId, RoleName, Switchable};
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_protocol::{Node, NodeId, RoleName, Switchable};
+use mini_raft_sim::cluster::{Machine, World};
 
 use super::member_change::leads_change;
 use super::servers;

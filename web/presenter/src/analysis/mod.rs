@@ -58,12 +58,12 @@ pub(crate) mod voting_rule;
 pub(crate) mod waiting;
 mod writes;
 
-use mini_raft_core::check::Checks;
-use mini_raft_core::raft::{Fact, Node, NodeId, Switchable};
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Event, EventKind, Machine, World};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, Node, NodeId, Switchable};
+use mini_raft_sim::check::Checks;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Event, EventKind, Machine, World};
+use mini_raft_sim::timeline::Timeline;
 
 use crate::history::past_events::Past;
 

@@ -1,9 +1,9 @@
 //! What has happened: the news in the remembered events.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{Body, EntryId, Fact, NodeId, Refusal, RoleName, RoleReason, Term};
-use mini_raft_core::sim::{Command, DropReason, Event, EventKind, Machine, NetworkPayload, Target, World};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, EntryId, Fact, NodeId, Refusal, RoleName, RoleReason, Term};
+use mini_raft_sim::cluster::{Command, DropReason, Event, EventKind, Machine, NetworkPayload, Target, World};
+use mini_raft_sim::kv::Op;
 
 use super::Analysis;
 use super::importance::Importance;

@@ -1,8 +1,8 @@
 //! Which news is still about the present. News ends when its next step has happened.
 
-use mini_raft_core::raft::Payload;
-use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::Payload;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Event, EventKind, NetworkPayload};
 
 use super::importance::Importance;
 use super::news::{News, begins_election, follows_step_down};

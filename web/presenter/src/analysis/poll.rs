@@ -1,7 +1,7 @@
 //! Who has voted for whom, as the voters know it. What a candidate has heard of that is in [`votes`](super::votes).
 
-use mini_raft_core::raft::{NodeId, RoleName, Term};
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_protocol::{NodeId, RoleName, Term};
+use mini_raft_sim::cluster::{Machine, World};
 
 use super::logs::LogNews;
 use super::{Analysis, servers};

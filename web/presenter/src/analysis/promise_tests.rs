@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mini_raft_core::counterexample::{Aim, stored};
-use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::raft::{EntryId, Fact, Log, NodeId, RoleName, Rule, Term};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::{Command, Event, EventKind, NetworkPayload, Setup, Target, World};
-use mini_raft_core::time::Micros;
+use mini_raft_course::counterexample::{Aim, stored};
 use mini_raft_course::decision::Delivery;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Fact, Log, NodeId, RoleName, Rule, Term};
+use mini_raft_sim::cluster::{Command, Event, EventKind, NetworkPayload, Setup, Target, World};
+use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::servers::{is_committed, log_of};
 use mini_raft_sweep::short_or_full;
 

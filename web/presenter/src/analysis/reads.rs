@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::{Op, Outcome};
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{Client, Endpoint, Event, EventKind, Flight, NetworkPayload, World};
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::event::ClientAnswer;
+use mini_raft_sim::cluster::{Client, Endpoint, Event, EventKind, Flight, NetworkPayload, World};
+use mini_raft_sim::kv::{Op, Outcome};
 
 use super::visitor::own_clients;
 use crate::msg::is_you;

@@ -1,7 +1,7 @@
 //! The entries that a repair has lately removed from some logs (§5.3).
 
-use mini_raft_core::raft::{Entry, EntryId, Fact, Index, NodeId};
-use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_protocol::{Entry, EntryId, Fact, Index, NodeId};
+use mini_raft_sim::cluster::{Event, EventKind};
 
 use super::{A_WHILE, Analysis};
 

@@ -2,8 +2,8 @@
 //!
 //! A leader sends nothing to a server that its configuration lacks, so the server may never get the entry that removes it.
 
-use mini_raft_core::raft::{Node, NodeId, RoleName, Rule, Switchable};
-use mini_raft_core::sim::World;
+use mini_raft_protocol::{Node, NodeId, RoleName, Rule, Switchable};
+use mini_raft_sim::cluster::World;
 use mini_raft_sim::servers::works;
 
 use super::servers;

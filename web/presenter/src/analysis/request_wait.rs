@@ -1,9 +1,9 @@
 //! Why the user's latest request has no answer yet.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{Client, Endpoint, NetworkPayload, World};
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::event::ClientAnswer;
+use mini_raft_sim::cluster::{Client, Endpoint, NetworkPayload, World};
+use mini_raft_sim::kv::Op;
 use mini_raft_sim::servers::reaches_majority;
 
 use super::importance::Importance;

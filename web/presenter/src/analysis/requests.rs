@@ -1,12 +1,12 @@
 //! What has become of the request of each client.
 
-use mini_raft_core::check::Property;
-use mini_raft_core::kv::{Op, Outcome};
-use mini_raft_core::raft::{Index, NodeId};
-use mini_raft_core::sim::event::ClientError;
-use mini_raft_core::sim::{Client, Event, EventKind, NetworkPayload};
-use mini_raft_core::time::Micros;
 use mini_raft_course::experiments::CLIENTS;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, NodeId};
+use mini_raft_sim::check::Property;
+use mini_raft_sim::cluster::event::ClientError;
+use mini_raft_sim::cluster::{Client, Event, EventKind, NetworkPayload};
+use mini_raft_sim::kv::{Op, Outcome};
 
 use super::data::op_of;
 use super::{A_WHILE, Analysis};

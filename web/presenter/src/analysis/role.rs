@@ -1,7 +1,7 @@
 //! Why a server has its role: the event that led to it, and what keeps a follower from asking for votes.
 
-use mini_raft_core::raft::{Fact, Node, NodeId, RoleName, RoleReason, Switchable, Term};
-use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
+use mini_raft_protocol::{Fact, Node, NodeId, RoleName, RoleReason, Switchable, Term};
+use mini_raft_sim::cluster::{Event, EventKind, Machine, Status, World};
 use mini_raft_sim::servers::{log_of, works};
 
 use super::Analysis;

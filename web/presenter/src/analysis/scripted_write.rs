@@ -1,12 +1,12 @@
 //! What becomes of the write of Play's scripted client when a fault leaves it without an answer. That client never sends
 //! a write again.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{Fact, Index, NodeId, RoleName};
-use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{Client, Endpoint, Event, EventKind, NetworkPayload, World};
-use mini_raft_core::time::Micros;
 use mini_raft_course::what_if::safety::guarantees_hold;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, Index, NodeId, RoleName};
+use mini_raft_sim::cluster::event::ClientAnswer;
+use mini_raft_sim::cluster::{Client, Endpoint, Event, EventKind, NetworkPayload, World};
+use mini_raft_sim::kv::Op;
 
 use super::Analysis;
 use super::news::News;

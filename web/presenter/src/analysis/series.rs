@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::kv::Outcome;
-use mini_raft_core::raft::{Body, Entry, EntryId, Fact, Index, NodeId, Payload, RoleName};
-use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload};
-use mini_raft_core::time::Micros;
 use mini_raft_course::faq::Column;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, Entry, EntryId, Fact, Index, NodeId, Payload, RoleName};
+use mini_raft_sim::cluster::{Endpoint, Event, EventKind, NetworkPayload};
+use mini_raft_sim::kv::Outcome;
 
 /// The events of a whole branch that some columns need. The page forgets other events when a run gets long.
 #[derive(Clone, Default)]

@@ -1,8 +1,8 @@
 //! The groups of servers that count for themselves: the sides of a partition, and the old and the new members.
 
-use mini_raft_core::raft::{Configuration, Node, NodeId, RoleName, Switchable};
-use mini_raft_core::sim::World;
 use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_protocol::{Configuration, Node, NodeId, RoleName, Switchable};
+use mini_raft_sim::cluster::World;
 use mini_raft_sim::servers::{configuration_of, reaches, voting_node};
 
 use super::role::is_deposed;

@@ -3,9 +3,9 @@
 use std::cmp::Reverse;
 use std::mem::discriminant;
 
-use mini_raft_core::kv::{KvCommand, Op};
-use mini_raft_core::raft::{Entry, Fact, Node, NodeId, RoleName, Switchable, Term};
-use mini_raft_core::sim::{EventKind, Machine, Status, World};
+use mini_raft_protocol::{Entry, Fact, Node, NodeId, RoleName, Switchable, Term};
+use mini_raft_sim::cluster::{EventKind, Machine, Status, World};
+use mini_raft_sim::kv::{KvCommand, Op};
 use mini_raft_sim::servers::{has_broken_link, has_lost_disk, reaches, reaches_majority, voting_node, works};
 
 use super::data::command;
@@ -450,8 +450,8 @@ fn deadlock(world: &World) -> Option<State> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::command::NetworkChange;
-    use mini_raft_core::sim::{Command, Initial, Setup};
+    use mini_raft_sim::cluster::command::NetworkChange;
+    use mini_raft_sim::cluster::{Command, Initial, Setup};
 
     use super::*;
     use crate::test_support::test_run::TestRun;

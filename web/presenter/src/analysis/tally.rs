@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Rule, Rules, Switchable};
+use mini_raft_protocol::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Rule, Rules, Switchable};
 
 use super::Analysis;
 use super::commit::{Confirmation, confirmation};

@@ -9,11 +9,11 @@ mod groups_and_votes;
 mod leases;
 mod separations;
 
-use mini_raft_core::raft::{EntryId, Index, NodeId, RoleName};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::EventKind;
 use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_course::what_if::risk::{Risk, risk};
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{EntryId, Index, NodeId, RoleName};
+use mini_raft_sim::cluster::EventKind;
 use mini_raft_sim::servers::log_of;
 
 use super::commit::{Commit, commit_of, replica};

@@ -1,9 +1,9 @@
 //! The part that each server has in a broken guarantee. It stays as long as the verdict does.
 
-use mini_raft_core::check::Property;
-use mini_raft_core::raft::{EntryId, NodeId, RoleName, Term};
-use mini_raft_core::sim::EventKind;
-use mini_raft_core::sim::event::Violation;
+use mini_raft_protocol::{EntryId, NodeId, RoleName, Term};
+use mini_raft_sim::check::Property;
+use mini_raft_sim::cluster::EventKind;
+use mini_raft_sim::cluster::event::Violation;
 use mini_raft_sim::servers::log_of;
 
 use super::logs::LogNews;

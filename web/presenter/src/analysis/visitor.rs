@@ -1,9 +1,9 @@
 //! The visitor as one person. A client has one request open at a time, so the visitor has several clients.
 
-use mini_raft_core::kv::ClientId;
-use mini_raft_core::sim::{Client, World};
-use mini_raft_core::time::Micros;
 use mini_raft_course::experiments::CLIENTS;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Client, World};
+use mini_raft_sim::kv::ClientId;
 
 use crate::msg::is_you;
 

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::raft::{
+use mini_raft_course::what_if::ballot::{Ballot, LikelyVote};
+use mini_raft_protocol::{
     Body, Fact, Node, NodeId, RoleName, RoleReason, Rule, Rules, Switchable, Term, VoteRefusal,
 };
-use mini_raft_core::sim::{EventKind, NetworkPayload};
-use mini_raft_course::what_if::ballot::{Ballot, LikelyVote};
+use mini_raft_sim::cluster::{EventKind, NetworkPayload};
 
 use super::poll::vote_of;
 use super::role::known;

@@ -1,7 +1,7 @@
 //! The voting rule at work: which last entries the servers have compared in the latest election (§5.4.1).
 
-use mini_raft_core::raft::{Entry, EntryId, Fact, NodeId, RoleName, Term, VoteRefusal};
-use mini_raft_core::sim::{EventKind, Machine};
+use mini_raft_protocol::{Entry, EntryId, Fact, NodeId, RoleName, Term, VoteRefusal};
+use mini_raft_sim::cluster::{EventKind, Machine};
 use mini_raft_sim::servers::log_of;
 
 use super::poll::{latest_term, vote_of};

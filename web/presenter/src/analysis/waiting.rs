@@ -1,13 +1,13 @@
 //! What the messages mean that wait in a run by hand, and which of them each move is about.
 
-use mini_raft_core::raft::{
-    AppendEntries, AppendEntriesReply, AppendOutcome, Body, Fact, Index, Message, Term,
-};
-use mini_raft_core::sim::{Command, Event, EventKind, Flight, NetworkPayload};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
 use mini_raft_course::moves::by_hand::GAP;
 use mini_raft_course::moves::made::Made;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{
+    AppendEntries, AppendEntriesReply, AppendOutcome, Body, Fact, Index, Message, Term,
+};
+use mini_raft_sim::cluster::{Command, Event, EventKind, Flight, NetworkPayload};
+use mini_raft_sim::timeline::Timeline;
 
 use super::Analysis;
 

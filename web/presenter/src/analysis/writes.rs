@@ -1,9 +1,9 @@
 //! The visitor's writes whose fate the logs do not show: those that are gone, those that a new leader has
 //! committed, and those that a retry has brought back or repeated.
 
-use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Log};
-use mini_raft_core::sim::{Client, Event, EventKind, World};
+use mini_raft_protocol::{Entry, EntryId, Fact, Index, Log};
+use mini_raft_sim::cluster::{Client, Event, EventKind, World};
+use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::servers::log_of;
 
 use super::Analysis;

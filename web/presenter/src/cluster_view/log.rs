@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use mini_raft_core::raft::{Entry, EntryId, Index, Log, Payload};
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_protocol::{Entry, EntryId, Index, Log, Payload};
+use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::servers::{committed_up_to, log_of};
 
 use crate::analysis::data::has_only_term;
@@ -266,10 +266,10 @@ fn cells<'a>(
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{
+    use mini_raft_protocol::time::Micros;
+    use mini_raft_protocol::{
         Config, Configuration, Entry, EntryId, Node, NodeId, Output, Paper, Persistent, Snapshot, Term,
     };
-    use mini_raft_core::time::Micros;
 
     use super::*;
 

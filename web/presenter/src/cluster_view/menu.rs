@@ -1,7 +1,7 @@
 //! The menus of a node and of a message: the possible actions, and which of them make sense now.
 
-use mini_raft_core::sim::{Flight, World};
 use mini_raft_course::parts::Part;
+use mini_raft_sim::cluster::{Flight, World};
 
 use super::nodes::{NodeView, StageView};
 use crate::analysis::membership::MemberKind;

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use mini_raft_audit::{Certainty, LogEntry, Role, ServerState};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 use serde_json::Value;
 
 use super::log::{CellProof, LogCell, LogRow};

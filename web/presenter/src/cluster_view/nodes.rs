@@ -1,7 +1,7 @@
 //! The nodes, and the lanes between them.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::{Machine, Status, World};
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::{Machine, Status, World};
 use mini_raft_sim::servers;
 
 use super::run_source::RunSource;

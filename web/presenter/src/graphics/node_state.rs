@@ -1,6 +1,6 @@
 //! The state of a server, which gives it its fill, its shape and its word.
 
-use mini_raft_core::raft::RoleName;
+use mini_raft_protocol::RoleName;
 
 use crate::t;
 

@@ -1,7 +1,7 @@
 //! The colour of a term.
 
-use mini_raft_core::raft::{Body, Message};
-use mini_raft_core::sim::NetworkPayload;
+use mini_raft_protocol::{Body, Message};
+use mini_raft_sim::cluster::NetworkPayload;
 
 /// Number of different colours: Figure 7 has eight terms. Later terms use them again.
 pub const HUES: u8 = 8;

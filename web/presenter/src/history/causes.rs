@@ -10,8 +10,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mini_raft_core::raft::{Body, Fact, Index, Message, NodeId, RoleName, RoleReason};
-use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
+use mini_raft_protocol::{Body, Fact, Index, Message, NodeId, RoleName, RoleReason};
+use mini_raft_sim::cluster::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
 
 use super::past_events::Past;
 use super::silence::{faults_behind, is_quorum_lost};

@@ -3,11 +3,11 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use mini_raft_core::check::Property;
-use mini_raft_core::kv::{ClientId, Op, Outcome};
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::event::ClientError;
-use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::check::Property;
+use mini_raft_sim::cluster::event::ClientError;
+use mini_raft_sim::cluster::{Event, EventKind};
+use mini_raft_sim::kv::{ClientId, Op, Outcome};
 
 use super::diagram_data::EventTime;
 use super::push_bounded;
@@ -175,8 +175,8 @@ impl CallLook {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::play::play;
-    use mini_raft_core::scenario::builtin;
+    use mini_raft_sim::scenario::builtin;
+    use mini_raft_sim::scenario_runner::play;
 
     use super::*;
     use crate::test_support::test_run::TestRun;

@@ -3,11 +3,11 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use mini_raft_core::kv::Outcome;
-use mini_raft_core::raft::{AppendOutcome, Body, Fact, Index, NodeId};
-use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{AppendOutcome, Body, Fact, Index, NodeId};
+use mini_raft_sim::cluster::event::ClientAnswer;
+use mini_raft_sim::cluster::{Endpoint, Event, EventKind, NetworkPayload};
+use mini_raft_sim::kv::Outcome;
 
 use super::client_calls::Calls;
 use super::push_bounded;
@@ -344,7 +344,7 @@ fn is_minor(payload: &NetworkPayload) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::{Command, Target};
+    use mini_raft_sim::cluster::{Command, Target};
 
     use super::*;
     use crate::test_support::test_run::TestRun;

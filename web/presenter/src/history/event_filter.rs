@@ -1,7 +1,7 @@
 //! The filter of the list of events.
 
-use mini_raft_core::raft::Fact;
-use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_protocol::Fact;
+use mini_raft_sim::cluster::{Event, EventKind};
 
 use super::story_events::is_in_story;
 use crate::msg::{EventFilter, EventsAbout};

@@ -3,8 +3,8 @@
 
 use std::collections::VecDeque;
 
-use mini_raft_core::raft::{Fact, NodeId};
-use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_protocol::{Fact, NodeId};
+use mini_raft_sim::cluster::{Event, EventKind};
 
 use super::causes::is_user_action;
 use super::diagram_data::DiagramData;
@@ -209,8 +209,8 @@ fn is_user_request(kind: &EventKind) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{Index, Term};
-    use mini_raft_core::time::Micros;
+    use mini_raft_protocol::time::Micros;
+    use mini_raft_protocol::{Index, Term};
 
     use super::*;
 

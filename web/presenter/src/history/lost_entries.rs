@@ -5,10 +5,10 @@
 
 use std::collections::VecDeque;
 
-use mini_raft_core::raft::{EntryId, Fact, Index, NodeId, Term};
-use mini_raft_core::sim::event::SnapshotOrigin;
-use mini_raft_core::sim::{Event, EventKind};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Fact, Index, NodeId, Term};
+use mini_raft_sim::cluster::event::SnapshotOrigin;
+use mini_raft_sim::cluster::{Event, EventKind};
 
 use super::diagram_data::EventTime;
 use super::push_bounded;

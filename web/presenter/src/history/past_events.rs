@@ -2,9 +2,9 @@
 
 use std::collections::VecDeque;
 
-use mini_raft_core::raft::{Fact, NodeId};
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_protocol::{Fact, NodeId};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Event, EventKind};
 
 use super::important_events::ImportantEvents;
 use super::writes::WriteHistory;

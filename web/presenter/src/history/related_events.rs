@@ -1,7 +1,7 @@
 //! The causes and the effects of the selection. The inspector lists them, and keys lead to them.
 
-use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Switchable};
-use mini_raft_core::sim::{Event, EventKind, Machine, World};
+use mini_raft_protocol::{Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Switchable};
+use mini_raft_sim::cluster::{Event, EventKind, Machine, World};
 use mini_raft_sim::servers::{committed_up_to, is_committed, log_of};
 
 use super::causes::{cause_of, contributing_events, cut_of, effects};

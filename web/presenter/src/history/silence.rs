@@ -3,9 +3,9 @@
 //! No event causes that: the leader notices that something has *not* happened. So the faults are found by their times:
 //! they are those that were in force when the first answers were overdue.
 
-use mini_raft_core::raft::{Fact, NodeId, RoleReason};
-use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, Machine, Target};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, NodeId, RoleReason};
+use mini_raft_sim::cluster::{Command, DropReason, Endpoint, Event, EventKind, Machine, Target};
 
 use super::causes::{cause_of_loss, cuts};
 use super::past_events::Past;

@@ -6,10 +6,10 @@
 
 use std::collections::VecDeque;
 
-use mini_raft_core::raft::{Fact, NodeId, RoleName, RoleReason, Term};
-use mini_raft_core::sim::event::SnapshotOrigin;
-use mini_raft_core::sim::{Command, Event, EventKind};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, NodeId, RoleName, RoleReason, Term};
+use mini_raft_sim::cluster::event::SnapshotOrigin;
+use mini_raft_sim::cluster::{Command, Event, EventKind};
 
 use super::push_bounded;
 use crate::msg::is_you;

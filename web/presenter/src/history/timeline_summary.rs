@@ -1,8 +1,8 @@
 //! The summary of a run for the timeline. Its size is limited, however long the run is.
 
-use mini_raft_core::raft::{Fact, NodeId, RoleName, Sight};
-use mini_raft_core::sim::{Command, Event, EventKind};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, NodeId, RoleName, Sight};
+use mini_raft_sim::cluster::{Command, Event, EventKind};
 
 /// Initial length of a bin.
 const BIN_INITIAL: Micros = Micros::from_millis(10);
@@ -269,11 +269,11 @@ fn kind_of(kind: &EventKind) -> Option<TimelineMarkKind> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::kv::ClientId;
-    use mini_raft_core::rng::Rng;
-    use mini_raft_core::run::Run;
-    use mini_raft_core::sim::command::TimerMove;
-    use mini_raft_core::sim::{ClientSetup, Mix, Setup, Target};
+    use mini_raft_protocol::rng::Rng;
+    use mini_raft_sim::checked_run::Run;
+    use mini_raft_sim::cluster::command::TimerMove;
+    use mini_raft_sim::cluster::{ClientSetup, Mix, Setup, Target};
+    use mini_raft_sim::kv::ClientId;
 
     use super::*;
 

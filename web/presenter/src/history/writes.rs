@@ -4,10 +4,10 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use mini_raft_core::kv::{ClientId, KvCommand, Op};
-use mini_raft_core::raft::{Entry, EntryId, Fact, Index, Payload};
-use mini_raft_core::sim::{Event, EventKind};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Entry, EntryId, Fact, Index, Payload};
+use mini_raft_sim::cluster::{Event, EventKind};
+use mini_raft_sim::kv::{ClientId, KvCommand, Op};
 
 use super::diagram_data::EventTime;
 use super::push_bounded;

@@ -5,7 +5,7 @@
 //! `#logs=3/3,3,4/3,3,5` for typed logs, `#messages=example` for a message log, `#faq=split-brain` for a common
 //! question, and `#faq` for their list.
 //!
-//! `s` is the scenario ([`mini_raft_core::scenario::link`]) or the name of one in the library, and `t` is the moment in
+//! `s` is the scenario ([`mini_raft_sim::scenario::link`]) or the name of one in the library, and `t` is the moment in
 //! microseconds. `view` names the view, and `projector` adapts the page to a projector. Two parts are for an embedded
 //! page: `embed` has the visible panels, and `play` starts the playback at once. With `demo=90` or `app=90`, the
 //! scenario is Play's, and lacks the first 90 requests of its client, which the page knows.
@@ -16,9 +16,9 @@
 
 use std::ops::Range;
 
-use mini_raft_core::scenario::limits;
-use mini_raft_core::text::steers;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::scenario::limits;
+use mini_raft_sim::text::steers;
 use percent_encoding::percent_decode_str;
 
 use crate::msg::{PageView, Unit};

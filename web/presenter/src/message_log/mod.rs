@@ -10,7 +10,7 @@ mod proof;
 mod record;
 
 use mini_raft_audit::{Event, EventKind, History, Report};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 
 pub use self::proof::{Proof, ProofStep};
 pub use self::record::Conversion;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use mini_raft_audit::{Finding, Message};
-use mini_raft_core::sim::event::MessageKind as Kind;
+use mini_raft_sim::cluster::event::MessageKind as Kind;
 
 use super::{MessageLog, message_of};
 use crate::graphics::term_colour::hue;

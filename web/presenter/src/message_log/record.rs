@@ -7,15 +7,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use mini_raft_audit::{self as audit, History, Position, Report, Role};
-use mini_raft_core::kv::KvMachine;
-use mini_raft_core::raft::{
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{
     AppendEntries, AppendEntriesReply, AppendOutcome, Body, Configuration, Entry, EntryId, Fact, HardState,
     Index, InstallSnapshot, InstallSnapshotReply, Message, NodeId, Payload, RequestVote, RoleName,
     RoleReason, Sight, Term, VoteReply,
 };
-use mini_raft_core::sim::event::Violation;
-use mini_raft_core::sim::{DropReason, Event, EventKind, NetworkPayload, Record};
-use mini_raft_core::time::Micros;
+use mini_raft_sim::cluster::event::Violation;
+use mini_raft_sim::cluster::{DropReason, Event, EventKind, NetworkPayload, Record};
+use mini_raft_sim::kv::KvMachine;
 
 use super::{LogFile, MessageLog, routes};
 use crate::history::diagram_data::EventTime;

@@ -1,8 +1,7 @@
 //! Messages that do something to the cluster.
 
-use mini_raft_core::kv::ClientId;
-use mini_raft_core::kv::Op;
 use mini_raft_course::experiments::CLIENTS;
+use mini_raft_sim::kv::{ClientId, Op};
 
 /// What the user does to the cluster. The session turns it into `Command`s for a simulation, or into HTTP requests
 /// for a live cluster. Nodes have numbers, and their messages have ids.

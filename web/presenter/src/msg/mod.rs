@@ -18,8 +18,8 @@ mod settings;
 mod share;
 mod view;
 
-use mini_raft_core::scenario::Scenario;
 pub use mini_raft_course::syllabus::Unit;
+use mini_raft_sim::scenario::Scenario;
 
 pub use self::branch::{BranchMsg, Comparison};
 pub use self::by_hand::ByHandMsg;

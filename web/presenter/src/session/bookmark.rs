@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::time::Micros;
 use mini_raft_course::sites;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 use super::ActiveRun;

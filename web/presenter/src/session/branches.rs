@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use mini_raft_core::sim::{Command, Event};
-use mini_raft_core::timeline::{Branch, BranchId, Branches, Origin, Place};
+use mini_raft_sim::cluster::{Command, Event};
+use mini_raft_sim::timeline::{Branch, BranchId, Branches, Origin, Place};
 
 use super::player::{NoticeView, Player, Tone};
 use crate::msg::{BranchMsg, Comparison, PlaybackMsg};

@@ -1,14 +1,14 @@
 //! A run by hand: makes the teacher's moves, and goes back and forth by them.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{Node, NodeId, RoleName};
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Command, CommandError, Status, World};
 use mini_raft_course::attempt::Action;
 use mini_raft_course::moves::by_hand::{END_WAITING, GAP, let_it_run, resume};
 use mini_raft_course::moves::made::{Made, is_main};
 use mini_raft_course::moves::{Move, Refusal, SmallMove, unanswered_client};
 use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_protocol::{Node, NodeId, RoleName};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, CommandError, Status, World};
+use mini_raft_sim::kv::Op;
 
 use super::cluster::commands;
 use super::{NoticeView, PageSession, Tone};

@@ -1,9 +1,9 @@
 //! *Common questions*. Learn shows an answer whenever its run is on the screen, so a reload and Back need no more than
 //! they keep of any run.
 
-use mini_raft_core::sim::{Command, Target};
 use mini_raft_course::faq::{Control, Demonstration, Entry, entries};
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_sim::cluster::{Command, Target};
 use mini_raft_sim::scenario::Action;
 
 use super::open::go_to_linked_moment;

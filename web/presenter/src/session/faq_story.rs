@@ -4,8 +4,8 @@
 //! `&play`, it goes on by itself, and stands still at each caption until that can be read. The last caption belongs to
 //! the key moment.
 
-use mini_raft_core::time::Micros;
 use mini_raft_course::faq::{Demonstration, StoryCaption};
+use mini_raft_protocol::time::Micros;
 
 use super::PageSession;
 use crate::i18n::translation_in;

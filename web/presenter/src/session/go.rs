@@ -1,7 +1,7 @@
 //! Moves between places. Nothing here changes a run: each place shows what the user has left there.
 
-use mini_raft_core::scenario::{Scenario, library};
 use mini_raft_course::typed_logs::TypedLogs;
+use mini_raft_sim::scenario::{Scenario, library};
 
 use super::bookmark::{Bookmark, RunBookmark};
 use super::player::{Destination, KeptRun};

@@ -1,11 +1,11 @@
 //! *Break it* in a lecture by hand: the same moves, with another set of rules.
 
-use mini_raft_core::raft::Rule;
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::Event;
-use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand::next_rest;
+use mini_raft_protocol::Rule;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::Event;
+use mini_raft_sim::scenario::Scenario;
 
 use super::settings::{settings_view, with_settings};
 use super::{NoticeView, PageSession, Tone};

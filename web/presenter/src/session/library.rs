@@ -1,9 +1,9 @@
 //! The library of scenarios, and the messages that start one.
 
-use mini_raft_core::scenario::{self, Scenario};
-use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand;
 use mini_raft_course::typed_logs::TypedNames;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::scenario::{self, Scenario};
 
 use super::go::lecture_scenario;
 use super::player::Player;

@@ -1,6 +1,6 @@
 //! Looking back from a question. The student may see how the cluster got there, but nothing after the question's moment.
 
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 
 use super::{NoticeView, PageSession, Tone, moves_forward};
 use crate::msg::{Follow, Msg, OddsMsg, PlaybackMsg, SelectionMsg};

@@ -1,10 +1,10 @@
 //! Opens files and links: finds out what they hold, and hands that to its part of the session.
 
-use mini_raft_core::scenario::link::{LinkFault, from_link, text_from_link};
-use mini_raft_core::scenario::{self, Mistakes, Scenario};
 use mini_raft_course::progress::Damaged;
 use mini_raft_course::sites::{self, Site};
 use mini_raft_course::typed_logs::TypedLogs;
+use mini_raft_sim::scenario::link::{LinkFault, from_link, text_from_link};
+use mini_raft_sim::scenario::{self, Mistakes, Scenario};
 
 use super::player::{Goal, Purpose};
 use super::{NoticeView, PageSession, Player, RecordingLoader, Tone, play_scenario};

@@ -1,9 +1,9 @@
 //! What panels ask of the session: shortcuts to the run, and answers that need several parts.
 
-use mini_raft_core::sim::{EventKind, Flight, World};
-use mini_raft_core::timeline::{BranchId, Timeline};
 use mini_raft_course::faq::Control;
 use mini_raft_course::parts::Part;
+use mini_raft_sim::cluster::{EventKind, Flight, World};
+use mini_raft_sim::timeline::{BranchId, Timeline};
 
 use super::cluster::commands;
 use super::{ActiveRun, Case, PageSession, StripSubject};

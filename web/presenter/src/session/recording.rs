@@ -3,11 +3,11 @@
 use std::mem::take;
 use std::sync::Arc;
 
-use mini_raft_core::replay::{self, Reader};
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Record, Setup};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Record, Setup};
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::timeline::Timeline;
+use mini_raft_sim::trace_reader::{self, Reader};
 use serde_json::Value;
 
 use super::player::{Destination, Handover, NoticeView, Player, Tone};
@@ -58,7 +58,7 @@ impl RecordingLoader {
 
     /// Takes the text if it is a trace, and reads it over the next frames. Returns false if it is not one.
     pub(super) fn open(&mut self, name: &str, text: &mut String, player: &mut Player) -> bool {
-        let pending = match replay::simulated(text) {
+        let pending = match trace_reader::simulated(text) {
             Some(Ok(trace)) => Pending::Simulated(Box::new(PendingTrace::new(take(text), trace))),
             Some(Err(mistakes)) => {
                 self.pending = None;

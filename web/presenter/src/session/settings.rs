@@ -1,12 +1,12 @@
 //! The form with the settings of a run, and the scenario that it produces.
 
-use mini_raft_core::scenario::{Mistake, Mistakes, Scenario, Step, limits};
-use mini_raft_core::sim::{Command, Initial, Target};
-use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::Action;
 use mini_raft_course::moves::by_hand;
 use mini_raft_course::parts::Part;
 use mini_raft_course::typed_logs::TypedNames;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Command, Initial, Target};
+use mini_raft_sim::scenario::{Mistake, Mistakes, Scenario, Step, limits};
 
 use super::course::Course;
 use super::player::Player;
@@ -247,7 +247,7 @@ fn conflict(scenario: &Scenario, mistake: &Mistake, nodes: u32) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::Rule;
+    use mini_raft_protocol::Rule;
 
     use super::*;
     use crate::msg::PlaybackMsg;
@@ -434,7 +434,7 @@ mod tests {
     #[test]
     fn every_scenario_begins_with_three_nodes_or_offers_to_go_without_its_steps() {
         let mut refused = 0;
-        for builtin in mini_raft_core::scenario::library() {
+        for builtin in mini_raft_sim::scenario::library() {
             let mut session = session();
             session.update(Msg::OpenLink(format!("#s={}&view=laboratory", builtin.stem)));
             let mut typed = session.settings.typed.clone();

@@ -1,8 +1,8 @@
 //! Checks the trace of a simulation, a little at a time: is it unchanged, and does its scenario produce it again?
 
-use mini_raft_core::replay::Simulated;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::trace::{Summary, TraceWriter};
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::trace::{Summary, TraceWriter};
+use mini_raft_sim::trace_reader::Simulated;
 
 use super::player::Tone;
 use super::recording::EVENTS_MAX;

@@ -1,6 +1,6 @@
 //! The playback speed, and the slider that sets it.
 
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 
 /// The minimum speed, in simulated seconds for each real second.
 pub const SPEED_MIN: f64 = 1.0 / 500.0;

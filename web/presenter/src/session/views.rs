@@ -1,6 +1,6 @@
 //! Which view shows the run: Play, Learn or the laboratory.
 
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 
 use super::player::pace;
 use super::speed::SPEED_DEFAULT;

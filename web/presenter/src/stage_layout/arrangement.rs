@@ -1,7 +1,7 @@
 //! Which servers belong together on the stage, and which seat of the ring each of them takes.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::World;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::World;
 use mini_raft_sim::servers;
 
 /// Which servers belong together.

@@ -12,7 +12,7 @@ mod sites;
 #[cfg(test)]
 mod wall_tests;
 
-use mini_raft_core::raft::NodeId;
+use mini_raft_protocol::NodeId;
 
 pub use self::corners::{CLIENT_SIZE, Corners, VisitorSeat};
 use self::crosses::Cross;

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use mini_raft_core::raft::{AppendOutcome, Body, Index, Message};
-use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{DropReason, Endpoint, Flight, Machine, NetworkPayload, Status, World};
+use mini_raft_protocol::{AppendOutcome, Body, Index, Message};
+use mini_raft_sim::cluster::event::ClientAnswer;
+use mini_raft_sim::cluster::{DropReason, Endpoint, Flight, Machine, NetworkPayload, Status, World};
 use mini_raft_sim::servers;
 
 use super::geometry::{Geometry, HALFWAY, RouteEnd};
@@ -366,9 +366,9 @@ fn is_news(world: &World, reply: &Message, match_index: Index) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::NodeId;
-    use mini_raft_core::sim::command::MessageFilter;
-    use mini_raft_core::sim::{Command, Initial, Setup};
+    use mini_raft_protocol::NodeId;
+    use mini_raft_sim::cluster::command::MessageFilter;
+    use mini_raft_sim::cluster::{Command, Initial, Setup};
 
     use super::*;
     use crate::test_support::test_run::TestRun;

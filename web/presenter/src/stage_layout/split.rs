@@ -1,8 +1,8 @@
 //! The split of the network that one click makes.
 
 use crate::sort::sort_by_key;
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::World;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::World;
 use mini_raft_sim::servers::{groups, has_broken_link, voting_node};
 
 fn is_split(world: &World) -> bool {

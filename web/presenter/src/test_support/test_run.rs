@@ -2,11 +2,11 @@
 
 use std::collections::VecDeque;
 
-use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Command, Event, Setup, Target, World};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Event, Setup, Target, World};
+use mini_raft_sim::kv::{ClientId, Op};
 
 use crate::analysis::Analysis;
 use crate::history::important_events::ImportantEvents;

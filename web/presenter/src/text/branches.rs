@@ -1,9 +1,9 @@
 //! Texts about branches, the timeline, undo and redo.
 
-use mini_raft_core::sim::Command;
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::{Branch, BranchId, Branches, Origin};
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::Command;
+use mini_raft_sim::timeline::{Branch, BranchId, Branches, Origin};
 
 use super::{Names, command, moment};
 use crate::i18n::Phrase;

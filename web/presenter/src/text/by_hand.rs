@@ -1,10 +1,10 @@
 //! The names of the moves, and why one is refused.
 
-use mini_raft_core::raft::Rule;
-use mini_raft_core::sim::{Command, World};
 use mini_raft_course::moves::Refusal;
 use mini_raft_course::moves::made::Made;
 use mini_raft_course::what_if::ballot::Eligibility;
+use mini_raft_protocol::Rule;
+use mini_raft_sim::cluster::{Command, World};
 
 use super::labels::{self, full_stop};
 use super::refusal::of_command;

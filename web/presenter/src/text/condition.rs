@@ -1,9 +1,9 @@
 //! The conditions of lessons in words: what they ask for, and how things stand instead.
 
-use mini_raft_core::raft::{NodeId, RoleName};
-use mini_raft_core::scenario::{Check, EntryIs, EventLike, LeaderIs, RunningAre};
-use mini_raft_core::sim::event::MessageKind;
-use mini_raft_core::sim::{Flight, Machine, Status, World};
+use mini_raft_protocol::{NodeId, RoleName};
+use mini_raft_sim::cluster::event::MessageKind;
+use mini_raft_sim::cluster::{Flight, Machine, Status, World};
+use mini_raft_sim::scenario::{Check, EntryIs, EventLike, LeaderIs, RunningAre};
 use mini_raft_sim::servers::{committed_configuration, has_vote};
 use serde_json::Value;
 
@@ -392,7 +392,7 @@ fn action_without_button(name: &str) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::{Command, Target};
+    use mini_raft_sim::cluster::{Command, Target};
 
     use super::*;
     use crate::test_support::test_run::TestRun;

@@ -1,7 +1,7 @@
 //! Texts of *Be the server*: a case, its answers, the clause of Figure 2 that decides it, and what a mistake causes.
 
-use mini_raft_core::raft::{Entry, EntryId, Index, NodeId, Payload};
 use mini_raft_course::decision::{Case, Consequence, Content, Decision, Harm};
+use mini_raft_protocol::{Entry, EntryId, Index, NodeId, Payload};
 
 use super::labels::{NOOP_WORDS, entry_words};
 use super::vote::rule_for_you;
@@ -285,8 +285,8 @@ fn content(entry: &Entry) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::NodeId;
     use mini_raft_course::syllabus::{Syllabus, Unit};
+    use mini_raft_protocol::NodeId;
 
     use super::*;
 

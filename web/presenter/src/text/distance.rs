@@ -1,7 +1,7 @@
 //! The words for sites and the time between them.
 
-use mini_raft_core::time::Micros;
 use mini_raft_course::sites::Site;
+use mini_raft_protocol::time::Micros;
 
 use crate::analysis::distance::{Distance, Latency, NearestMajority};
 use crate::{t, tr};

@@ -1,8 +1,8 @@
 //! What is said of a log and its entries: their state, their news, and whether they can still be lost.
 
-use mini_raft_core::raft::{EntryId, NodeId};
 use mini_raft_course::what_if::repair::Back;
 use mini_raft_course::what_if::risk::{Risk, Rival};
+use mini_raft_protocol::{EntryId, NodeId};
 
 use super::{clauses, entries, listed, log_end, names, sentences, server, vote};
 use crate::analysis::checked::KnownCopies;

@@ -1,10 +1,10 @@
 //! Descriptions of events and commands.
 
-use mini_raft_core::kv::{ClientId, Op, Outcome};
-use mini_raft_core::raft::{Index, NodeId, Term};
-use mini_raft_core::sim::command::{MessageFilter, TimerMove};
-use mini_raft_core::sim::event::{ClientAnswer, ClientError, MessageKind, SnapshotOrigin};
-use mini_raft_core::sim::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
+use mini_raft_protocol::{Index, NodeId, Term};
+use mini_raft_sim::cluster::command::{MessageFilter, TimerMove};
+use mini_raft_sim::cluster::event::{ClientAnswer, ClientError, MessageKind, SnapshotOrigin};
+use mini_raft_sim::cluster::{Command, DropReason, Endpoint, Event, EventKind, NetworkPayload, Target};
+use mini_raft_sim::kv::{ClientId, Op, Outcome};
 
 use super::fact::fact;
 use super::labels::{endpoint, finding, full_stop, outcome_words};
@@ -446,8 +446,8 @@ pub(crate) fn drop_reason(why: DropReason) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::Target;
-    use mini_raft_core::time::Micros;
+    use mini_raft_protocol::time::Micros;
+    use mini_raft_sim::cluster::Target;
 
     use super::*;
     use crate::msg::YOU;

@@ -2,7 +2,7 @@
 //!
 //! A fact does not tell which rules its run leaves out. So a sentence says what the node needs, not what a majority is.
 
-use mini_raft_core::raft::{
+use mini_raft_protocol::{
     Configuration, Fact, Index, NodeId, Refusal, RoleName, RoleReason, Term, VoteRefusal,
 };
 
@@ -341,7 +341,7 @@ fn configuration_in_use(node: NodeId, index: Index, configuration: &Configuratio
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::EntryId;
+    use mini_raft_protocol::EntryId;
 
     use super::*;
 

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
-use mini_raft_core::counterexample::{Aim, stored};
-use mini_raft_core::raft::Rule;
-use mini_raft_core::scenario::{Scenario, library};
-use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
+use mini_raft_course::counterexample::{Aim, stored};
 use mini_raft_course::decision::Delivery;
+use mini_raft_protocol::Rule;
+use mini_raft_sim::cluster::{Event, EventKind, NetworkPayload};
+use mini_raft_sim::scenario::{Scenario, library};
 use mini_raft_sim::servers::log_of;
 
 use super::checked::checklist;

@@ -1,11 +1,11 @@
 //! The few words that a message carries on the stage, and an entry in the logs of Play and Learn.
 
-use mini_raft_core::kv::{KvCommand, Op, Outcome};
-use mini_raft_core::raft::{AppendOutcome, Body, Entry, Payload};
-use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{Endpoint, NetworkPayload, World};
 use mini_raft_course::experiments::CLIENTS;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_protocol::{AppendOutcome, Body, Entry, Payload};
+use mini_raft_sim::cluster::event::ClientAnswer;
+use mini_raft_sim::cluster::{Endpoint, NetworkPayload, World};
+use mini_raft_sim::kv::{KvCommand, Op, Outcome};
 
 use super::Names;
 use crate::analysis::data::has_only_term;

@@ -1,6 +1,6 @@
 //! The words for a lease and the followers' promise.
 
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 
 use crate::analysis::lease::{Lease, LeaseState, Length};
 use crate::tr;

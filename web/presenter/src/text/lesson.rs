@@ -2,9 +2,9 @@
 
 use std::borrow::Borrow;
 
-use mini_raft_core::lesson::{Lesson, Question};
-use mini_raft_core::sim::World;
 use mini_raft_course::authoring::{NO, QUESTION_TITLE, YES};
+use mini_raft_course::lesson::{Lesson, Question};
+use mini_raft_sim::cluster::World;
 
 use super::{enumerated, sentences};
 use crate::i18n::{Phrase, translate, translation_in};

@@ -1,6 +1,6 @@
 //! Texts about watching a real cluster, and about actions that are impossible there.
 
-use mini_raft_core::raft::NodeId;
+use mini_raft_protocol::NodeId;
 
 use crate::i18n::Phrase;
 use crate::{phrase, tr};

@@ -2,10 +2,10 @@
 
 use std::fmt::Display;
 
-use mini_raft_core::kv::Outcome;
-use mini_raft_core::raft::{AppendEntries, AppendOutcome, Body, EntryId, Index, Message};
-use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{Endpoint, NetworkPayload};
+use mini_raft_protocol::{AppendEntries, AppendOutcome, Body, EntryId, Index, Message};
+use mini_raft_sim::cluster::event::ClientAnswer;
+use mini_raft_sim::cluster::{Endpoint, NetworkPayload};
+use mini_raft_sim::kv::Outcome;
 
 use super::labels::full_stop;
 use super::{capital, entries, labels, log_end, op, outcome, sentences, vote};
@@ -190,7 +190,7 @@ fn append_entries(Message { from, term, .. }: &Message, append: &AppendEntries) 
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{Entry, NodeId, Payload, Term};
+    use mini_raft_protocol::{Entry, NodeId, Payload, Term};
 
     use super::*;
 

@@ -3,7 +3,7 @@
 //! The sentences of a single panel are in its folder, and a short one with a single use stands where it is used.
 //!
 //! The terms come from the Raft paper. A sentence names its subject and the values behind it. The rule behind it
-//! comes from [`Fact::clause`](mini_raft_core::raft::Fact::clause). This module only words things: it makes no
+//! comes from [`Fact::clause`](mini_raft_protocol::Fact::clause). This module only words things: it makes no
 //! decisions about the run.
 
 pub mod branches;
@@ -58,11 +58,11 @@ pub use names::Names;
 
 use std::borrow::Borrow;
 
-use mini_raft_core::check::Property;
-use mini_raft_core::kv::{KvCommand, Op};
-use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, RoleName};
-use mini_raft_core::sim::command::Target;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Index, NodeId, Payload, RoleName};
+use mini_raft_sim::check::Property;
+use mini_raft_sim::cluster::command::Target;
+use mini_raft_sim::kv::{KvCommand, Op};
 
 use crate::graphics::text_width::is_wide;
 use crate::i18n::{Phrase, is_translated};

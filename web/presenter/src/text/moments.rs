@@ -1,7 +1,7 @@
 //! Moments: times that the user types, and messages about them.
 
-use mini_raft_core::scenario::{KeyMoment, limits};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::scenario::{KeyMoment, limits};
 
 use crate::i18n::{Phrase, in_page_language, translation_in};
 use crate::msg::Direction;

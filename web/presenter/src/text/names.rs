@@ -9,10 +9,10 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::{NodeId, Payload};
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Endpoint, World};
 use mini_raft_course::typed_logs::TypedNames;
+use mini_raft_protocol::{NodeId, Payload};
+use mini_raft_sim::cluster::{Endpoint, World};
+use mini_raft_sim::scenario::Scenario;
 
 use super::labels::{client, entry_words, numbered, numbered_entry_words};
 use super::literals;

@@ -1,6 +1,6 @@
 //! Texts about opened traces and recordings.
 
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 
 use crate::i18n::Phrase;
 use crate::phrase;

@@ -1,7 +1,7 @@
 //! Why a server or the simulator refuses something, as clauses. `core` says the same in English, for programs.
 
-use mini_raft_core::raft::{Refusal, TransferFailure};
-use mini_raft_core::sim::{CommandError, SkipReason};
+use mini_raft_protocol::{Refusal, TransferFailure};
+use mini_raft_sim::cluster::{CommandError, SkipReason};
 
 use super::enumerated;
 use crate::tr;
@@ -78,11 +78,11 @@ pub fn of_command(error: CommandError) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::NodeId;
-    use mini_raft_core::run::Run;
-    use mini_raft_core::sim::command::{MessageFilter, TimerMove};
-    use mini_raft_core::sim::{Command, Machine, Setup, Target};
-    use mini_raft_core::time::Micros;
+    use mini_raft_protocol::NodeId;
+    use mini_raft_protocol::time::Micros;
+    use mini_raft_sim::checked_run::Run;
+    use mini_raft_sim::cluster::command::{MessageFilter, TimerMove};
+    use mini_raft_sim::cluster::{Command, Machine, Setup, Target};
     use serde_json::json;
 
     use super::*;

@@ -1,8 +1,8 @@
 //! What has become of a request of the user.
 
-use mini_raft_core::kv::{Op, Outcome};
-use mini_raft_core::sim::event::ClientError;
 use mini_raft_course::experiments::CLIENTS;
+use mini_raft_sim::cluster::event::ClientError;
+use mini_raft_sim::kv::{Op, Outcome};
 
 use super::statement::change;
 use super::{excerpt, listed, outcome, span};

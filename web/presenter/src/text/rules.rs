@@ -1,6 +1,6 @@
 //! Texts about runs without rules of Raft.
 
-use mini_raft_core::raft::Rule;
+use mini_raft_protocol::Rule;
 
 use super::settings::{CHECK_QUORUM_POSITION, PRE_VOTE_POSITION};
 use crate::i18n::Phrase;

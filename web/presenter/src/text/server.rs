@@ -1,8 +1,8 @@
 //! The words for a server that are not about votes or copies: its state, its data, its crown, and its part in a broken
 //! guarantee.
 
-use mini_raft_core::check::Property;
-use mini_raft_core::raft::NodeId;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::check::Property;
 
 use super::names;
 use crate::analysis::data::Repeat;

@@ -1,7 +1,7 @@
 //! Texts about opening, saving and sharing scenarios.
 
-use mini_raft_core::scenario::Mistakes;
-use mini_raft_core::scenario::link::TooLong;
+use mini_raft_sim::scenario::Mistakes;
+use mini_raft_sim::scenario::link::TooLong;
 
 use crate::i18n::Phrase;
 use crate::{phrase, tr, trn};

@@ -5,10 +5,10 @@
 //! Many sentences add the rule of Raft behind their fact, or what to do. Where Raft cannot keep its guarantees, such a
 //! rule may be false, so those statements have a second wording without it.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::safety::guarantees_hold;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::{Machine, World};
+use mini_raft_sim::kv::Op;
 
 use super::labels::full_stop;
 use super::{literals, names, refusal, sentences, server, span, tally, vote};

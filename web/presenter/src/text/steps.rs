@@ -1,7 +1,7 @@
 //! Texts about the steps of a run.
 
-use mini_raft_core::sim::Command;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::Command;
 
 use super::{command, moment};
 

@@ -2,8 +2,8 @@
 
 use std::fmt::Display;
 
-use mini_raft_core::raft::Term;
 use mini_raft_course::what_if::ballot::Ballot;
+use mini_raft_protocol::Term;
 
 use super::{TWO_MAJORITIES, clauses, names, sentences, vote};
 use crate::analysis::sides::Power;

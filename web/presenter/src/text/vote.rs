@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use mini_raft_core::raft::{EntryId, NodeId, Term, VoteRefusal};
+use mini_raft_protocol::{EntryId, NodeId, Term, VoteRefusal};
 
 use super::{Names, log_end, names, sentences, server};
 use crate::analysis::poll::Choice;

@@ -1,8 +1,8 @@
 //! What a message says that waits in a run by hand. The stage, the list of moves and the slides use the same words,
 //! and so does the laboratory.
 
-use mini_raft_core::raft::{AppendEntries, Body, Index, Term};
-use mini_raft_core::sim::{NetworkPayload, World};
+use mini_raft_protocol::{AppendEntries, Body, Index, Term};
+use mini_raft_sim::cluster::{NetworkPayload, World};
 
 use super::labels::{endpoint, plain_words};
 use super::{Names, message_name, vote};

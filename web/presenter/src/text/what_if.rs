@@ -1,9 +1,9 @@
 //! The texts of *What if …*: who could win an election, and what a crash would lose.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
 use mini_raft_course::what_if::repair::win_once_back;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::{Machine, World};
 
 use super::entry::once;
 use super::{TWO_MAJORITIES, entries, names, sentences, server, vote};
@@ -104,8 +104,8 @@ pub fn crash_loss(loss: &CrashLoss, may_cite_rule: bool) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{EntryId, Index, Term, VoteRefusal};
     use mini_raft_course::what_if::ballot::LikelyVote;
+    use mini_raft_protocol::{EntryId, Index, Term, VoteRefusal};
 
     use super::*;
 

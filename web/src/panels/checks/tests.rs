@@ -1,9 +1,9 @@
 //! Tests of the safety checks in a real browser.
 
 use leptos::prelude::*;
-use mini_raft_core::check::Property;
 use mini_raft_presenter::msg::{Msg, Selection, SelectionMsg};
 use mini_raft_presenter::panels::checks::view::{ChecksView, ViolationView};
+use mini_raft_sim::check::Property;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::BadgeAndList;

@@ -1,7 +1,6 @@
 //! Tests of the inspector in a real browser.
 
 use leptos::prelude::*;
-use mini_raft_core::raft::Clause;
 use mini_raft_presenter::history::related_events::Relation;
 use mini_raft_presenter::msg::{
     ClusterMsg, FieldName, Follow, Msg, NetworkUpdate, NodeField, Selection, SelectionMsg,
@@ -10,6 +9,7 @@ use mini_raft_presenter::panels::inspector::view::{
     ChainView, FieldView, InspectorView, LinkSettings, PeerRow, RelatedView, Section, Subject, Why,
 };
 use mini_raft_presenter::panels::network::view::LinkValues;
+use mini_raft_protocol::Clause;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;

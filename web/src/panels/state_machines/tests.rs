@@ -1,11 +1,11 @@
 //! Tests of the state machines and the request form in a real browser.
 
 use leptos::prelude::*;
-use mini_raft_core::kv::Op;
 use mini_raft_presenter::msg::{ClusterMsg, Msg};
 use mini_raft_presenter::panels::state_machines::view::{
     KeyRow, MachinesView, RequestState, RequestView, StateColumn, ValueView,
 };
+use mini_raft_sim::kv::Op;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::HtmlInputElement;

@@ -431,8 +431,7 @@ fn why_ended(peer: NodeId, status: StatusCode, body: &[u8]) -> anyhow::Error {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_protocol::message::AppendEntries;
-    use mini_raft_protocol::{EntryId, Term, VoteReply};
+    use mini_raft_protocol::{AppendEntries, EntryId, Term, VoteReply};
     use tokio::io::AsyncReadExt;
     use tokio::net::TcpListener;
     use tokio::time::timeout;

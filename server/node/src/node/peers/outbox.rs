@@ -88,8 +88,7 @@ impl Messages {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_protocol::message::{AppendEntries, RequestVote};
-    use mini_raft_protocol::{EntryId, NodeId, Term};
+    use mini_raft_protocol::{AppendEntries, EntryId, NodeId, RequestVote, Term};
 
     use super::*;
 

@@ -1,7 +1,7 @@
 //! What a follower checks of an AppendEntries.
 
-use mini_raft_core::raft::{AppendEntries, Entry, EntryId, Fact, Index};
 use mini_raft_course::decision::Delivery;
+use mini_raft_protocol::{AppendEntries, Entry, EntryId, Fact, Index};
 
 use super::{Check, ReceiverChecks, Sign};
 

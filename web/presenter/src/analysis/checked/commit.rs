@@ -1,10 +1,10 @@
 //! What a leader checks of the reply to an AppendEntries.
 
-use mini_raft_core::raft::{
+use mini_raft_course::decision::Delivery;
+use mini_raft_protocol::{
     AppendEntriesReply, AppendOutcome, Entry, EntryId, Fact, Index, Node, NodeId, RoleName, Rule, Switchable,
     Term,
 };
-use mini_raft_course::decision::Delivery;
 
 use super::{Check, ReceiverChecks, Sign};
 use crate::analysis::commit::{Confirmation, known_confirmation};

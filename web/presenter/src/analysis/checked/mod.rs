@@ -9,10 +9,10 @@ mod pre_vote;
 mod requests;
 mod vote;
 
-use mini_raft_core::raft::{Body, Fact, RoleName, Term};
-use mini_raft_core::sim::{Endpoint, EventKind, NetworkPayload};
-use mini_raft_core::time::Micros;
 use mini_raft_course::decision::Delivery;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, Fact, RoleName, Term};
+use mini_raft_sim::cluster::{Endpoint, EventKind, NetworkPayload};
 
 pub use self::append::{AppendCheck, LogChange};
 pub use self::commit::{Acknowledgement, CommitCheck, Hint, KnownCopies, Standing};

@@ -1,7 +1,7 @@
 //! What a voter checks of a PreVote, and a pre-candidate of the reply (thesis 9.6).
 
-use mini_raft_core::raft::{EntryId, RequestVote, RoleName, Term, VoteRefusal, VoteReply};
 use mini_raft_course::decision::Delivery;
+use mini_raft_protocol::{EntryId, RequestVote, RoleName, Term, VoteRefusal, VoteReply};
 
 use super::vote::refusal_in;
 use super::{Ballot, Check, ReceiverChecks, Sign, Terms, VoteCheck};

@@ -1,9 +1,9 @@
 //! What a receiver checks of the messages that serve clients (§8). Figure 2 does not have them.
 
-use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::raft::{Body, Fact, Index, Node, NodeId, RoleName, Rule, Rules, Switchable, Term};
-use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
+use mini_raft_protocol::{Body, Fact, Index, Node, NodeId, RoleName, Rule, Rules, Switchable, Term};
+use mini_raft_sim::cluster::event::ClientAnswer;
+use mini_raft_sim::cluster::{Endpoint, Event, EventKind, NetworkPayload, World};
+use mini_raft_sim::kv::{ClientId, Op};
 
 use super::{Check, ReceiverChecks, Sign};
 use crate::analysis::tally::{Count, counts_of};

@@ -1,7 +1,7 @@
 //! What a voter checks of a RequestVote, and a candidate of the reply.
 
-use mini_raft_core::raft::{EntryId, Fact, NodeId, RoleName, Rule, Term, VoteRefusal, VoteReply};
 use mini_raft_course::decision::Delivery;
+use mini_raft_protocol::{EntryId, Fact, NodeId, RoleName, Rule, Term, VoteRefusal, VoteReply};
 
 use super::{Check, PreVoteCheck, ReceiverChecks, Sign, Terms};
 use crate::analysis::tally::{Count, counts_of};

@@ -8,9 +8,9 @@ mod teller;
 #[cfg(test)]
 mod tests;
 
-use mini_raft_core::raft::{Configuration, Index, NodeId, RoleReason, Term};
-use mini_raft_core::sim::{Event, World};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Configuration, Index, NodeId, RoleReason, Term};
+use mini_raft_sim::cluster::{Event, World};
 
 use self::teller::Teller;
 

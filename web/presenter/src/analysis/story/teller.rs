@@ -1,10 +1,10 @@
 //! Turns the events of a story into lines, and decides which events share one.
 
-use mini_raft_core::check::Property;
-use mini_raft_core::raft::{Fact, Index, NodeId, RoleName, RoleReason, Sight, Term};
-use mini_raft_core::sim::event::SnapshotOrigin;
-use mini_raft_core::sim::{Command, Event, EventKind, Target, World};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, Index, NodeId, RoleName, RoleReason, Sight, Term};
+use mini_raft_sim::check::Property;
+use mini_raft_sim::cluster::event::SnapshotOrigin;
+use mini_raft_sim::cluster::{Command, Event, EventKind, Target, World};
 
 use super::{AT_ONCE, Commits, Happening, Line};
 use crate::history::story_events::{PAUSE_MAX, is_failed_election};

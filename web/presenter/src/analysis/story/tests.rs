@@ -1,9 +1,9 @@
 //! Checks the story of random runs against the witness, and against a story of all events.
 
-use mini_raft_core::raft::{Fact, RoleName};
-use mini_raft_core::sim::EventKind;
-use mini_raft_core::sim::event::SnapshotOrigin;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, RoleName};
+use mini_raft_sim::cluster::EventKind;
+use mini_raft_sim::cluster::event::SnapshotOrigin;
 
 use super::*;
 use crate::history::story_events::{PAUSE_MAX, StoryEvents, is_failed_election, is_in_story};
@@ -169,7 +169,7 @@ fn is_true(line: &Line, witness: &Witness, count: u64) -> bool {
             Happening::Members(configuration) => {
                 let mut own = witness.entries.values().filter(|entry| entry.term == event.term);
                 let is_appended = own.any(|entry| match &entry.payload {
-                    mini_raft_core::raft::Payload::Configuration(appended) => **appended == **configuration,
+                    mini_raft_protocol::Payload::Configuration(appended) => **appended == **configuration,
                     _ => false,
                 });
                 has_led(&event.term) && is_appended

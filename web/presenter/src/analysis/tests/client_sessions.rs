@@ -1,10 +1,10 @@
 //! The session of a client agrees with the events of runs in which answers get lost and servers crash.
 
-use mini_raft_core::counterexample::{Aim, stored};
-use mini_raft_core::kv::ClientId;
-use mini_raft_core::raft::{EntryId, Index, NodeId, Rule};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::EventKind;
+use mini_raft_course::counterexample::{Aim, stored};
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{EntryId, Index, NodeId, Rule};
+use mini_raft_sim::cluster::EventKind;
+use mini_raft_sim::kv::ClientId;
 
 use crate::analysis::client_session::{Remembered, RepeatedEntry, client_session};
 use crate::analysis::data::{Repeat, command, repeat};

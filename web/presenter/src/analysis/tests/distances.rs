@@ -1,11 +1,11 @@
 //! Distances and waiting times agree with the events of runs in which latencies change and servers crash.
 
-use mini_raft_core::kv::ClientId;
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::EventKind;
-use mini_raft_core::time::Micros;
 use mini_raft_course::sites::Site;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::EventKind;
+use mini_raft_sim::kv::ClientId;
 
 use crate::analysis::distance::{Distance, Latency, NearestMajority, distances, nearest_majority, waited};
 use crate::msg::ClusterMsg;

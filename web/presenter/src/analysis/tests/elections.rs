@@ -1,8 +1,8 @@
 //! Whether the witness confirms a claim about roles, votes and elections.
 
-use mini_raft_core::raft::{Body, Fact, Message, NodeId, RoleName, VoteRefusal};
-use mini_raft_core::sim::{DropReason, Event, EventKind, NetworkPayload, Status};
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility, LikelyVote};
+use mini_raft_protocol::{Body, Fact, Message, NodeId, RoleName, VoteRefusal};
+use mini_raft_sim::cluster::{DropReason, Event, EventKind, NetworkPayload, Status};
 
 use crate::analysis::campaign::{Campaign, Reply};
 use crate::analysis::leaderless::{Outlook, Stuck};

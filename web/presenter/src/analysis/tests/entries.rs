@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::{AppendOutcome, Body, EntryId, Message, NodeId, RoleName};
-use mini_raft_core::sim::NetworkPayload;
 use mini_raft_course::what_if::risk::{Risk, Rival};
+use mini_raft_protocol::{AppendOutcome, Body, EntryId, Message, NodeId, RoleName};
+use mini_raft_sim::cluster::NetworkPayload;
 
 use crate::analysis::commit::{Commit, Copies, NotCounted, Replica};
 use crate::analysis::crash::CrashLoss;

@@ -1,6 +1,6 @@
 //! The pictures of two majorities, of the members and of the voting rule agree with the events of random runs.
 
-use mini_raft_core::raft::{Index, NodeId, RoleName};
+use mini_raft_protocol::{Index, NodeId, RoleName};
 
 use crate::analysis::majorities::{Majorities, majorities};
 use crate::analysis::member_change::{MemberChange, Phase};

@@ -1,9 +1,9 @@
 //! The lease agrees with the events of runs in which clocks drift and leaders are cut off.
 
-use mini_raft_core::raft::{Body, Fact, NodeId, RoleName};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::{Command, EventKind, NetworkPayload, Target};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, Fact, NodeId, RoleName};
+use mini_raft_sim::cluster::{Command, EventKind, NetworkPayload, Target};
 
 use crate::analysis::lease::{Lease, LeaseState, Length};
 use crate::test_support::random_runs::reads::Reads;

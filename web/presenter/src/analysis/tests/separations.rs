@@ -1,8 +1,8 @@
 //! The faults that the inspector blames for a lost majority have cost the leader that majority.
 
-use mini_raft_core::raft::{Fact, NodeId, RoleReason};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::{Command, Event, EventKind, Target};
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{Fact, NodeId, RoleReason};
+use mini_raft_sim::cluster::{Command, Event, EventKind, Target};
 
 use crate::history::silence::{faults_behind, isolated_by};
 use crate::test_support::random_runs::witness::{Witness, is_majority};

@@ -1,8 +1,8 @@
 //! Tests of causes and effects in real runs.
 
-use mini_raft_core::kv::ClientId;
-use mini_raft_core::sim::{ClientSetup, Mix, Setup};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{ClientSetup, Mix, Setup};
+use mini_raft_sim::kv::ClientId;
 
 use super::*;
 use crate::test_support::test_run::{TestRun, other_than};

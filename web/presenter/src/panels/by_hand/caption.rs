@@ -1,12 +1,12 @@
 //! What the page says about a move: its caption, what a receiver has checked, and a remark or a hint below.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{Node, RoleName, Rule, Switchable};
-use mini_raft_core::sim::command::MessageFilter;
-use mini_raft_core::sim::{Command, Endpoint, Flight, Machine, Target, World};
 use mini_raft_course::moves::made::Made;
 use mini_raft_course::moves::{Move, SmallMove, unanswered_client};
 use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_protocol::{Node, RoleName, Rule, Switchable};
+use mini_raft_sim::cluster::command::MessageFilter;
+use mini_raft_sim::cluster::{Command, Endpoint, Flight, Machine, Target, World};
+use mini_raft_sim::kv::Op;
 use mini_raft_sim::servers::log_of;
 
 use crate::analysis::Analysis;

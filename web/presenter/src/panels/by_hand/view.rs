@@ -1,10 +1,10 @@
 //! The view of a run by hand.
 
-use mini_raft_core::raft::{NodeId, RoleName};
-use mini_raft_core::sim::event::MessageKind;
-use mini_raft_core::sim::{Flight, Machine, World};
 use mini_raft_course::moves::made::Made;
 use mini_raft_course::moves::{Move, leader_for};
+use mini_raft_protocol::{NodeId, RoleName};
+use mini_raft_sim::cluster::event::MessageKind;
+use mini_raft_sim::cluster::{Flight, Machine, World};
 use mini_raft_sim::servers::log_of;
 
 use super::caption::{Ended, before_first_move, under_way};

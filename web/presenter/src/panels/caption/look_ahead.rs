@@ -1,8 +1,8 @@
 //! Simulates a copy of the run ahead, to find out how much time a caption has.
 
-use mini_raft_core::raft::RoleName;
-use mini_raft_core::sim::{Client, World};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::RoleName;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Client, World};
 use mini_raft_sim::servers::voting_node;
 
 use super::statement::Statement;

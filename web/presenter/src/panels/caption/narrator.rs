@@ -8,8 +8,8 @@
 //! At Play's own pace, the run also waits for the reader: it slows down so that its next step comes when the sentence has
 //! been read. It never stops, and an action of the user ends the wait.
 
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::BranchId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::timeline::BranchId;
 
 use super::look_ahead::{delays_visitor, early_end, is_true_among, last_to_end, next_step_at};
 use super::statement::Statement;

@@ -1,8 +1,8 @@
 //! The caption is about the present, also for a user who pauses.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{Fact, NodeId, RoleName, Rule};
-use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
+use mini_raft_protocol::{Fact, NodeId, RoleName, Rule};
+use mini_raft_sim::cluster::{Event, EventKind, NetworkPayload};
+use mini_raft_sim::kv::Op;
 
 use super::truth_tests::Page;
 use crate::analysis::news::News;

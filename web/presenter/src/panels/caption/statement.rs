@@ -1,6 +1,6 @@
 //! What the caption can say, as values.
 
-use mini_raft_core::sim::World;
+use mini_raft_sim::cluster::World;
 
 use crate::analysis::importance::Importance;
 use crate::analysis::news::News;

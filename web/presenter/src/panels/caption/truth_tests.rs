@@ -1,12 +1,12 @@
 //! The caption is true at every moment of random runs with faults. A `Witness` that sees only the events judges it.
 
-use mini_raft_core::kv::{Op, Outcome};
-use mini_raft_core::raft::{
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{
     Body, Configuration, Entry, EntryId, Fact, NodeId, Payload, RoleName, RoleReason, Term,
 };
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::event::ClientAnswer;
-use mini_raft_core::sim::{Command, Endpoint, Event, EventKind, NetworkPayload, Target};
+use mini_raft_sim::cluster::event::ClientAnswer;
+use mini_raft_sim::cluster::{Command, Endpoint, Event, EventKind, NetworkPayload, Target};
+use mini_raft_sim::kv::{Op, Outcome};
 
 use super::narrator::{Line, Narrator};
 use super::present_tests::is_next_step;

@@ -1,6 +1,6 @@
 //! The view of the caption.
 
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_sim::cluster::{Machine, World};
 
 use super::narrator::Line;
 use super::statement::Statement;

@@ -1,7 +1,7 @@
 //! The view of the safety checks.
 
-use mini_raft_core::check::{Checks, Property};
-use mini_raft_core::sim::World;
+use mini_raft_sim::check::{Checks, Property};
+use mini_raft_sim::cluster::World;
 use mini_raft_sim::servers::log_of;
 
 use crate::analysis::difference::difference;
@@ -149,9 +149,9 @@ fn checks_view_of(checks: &Checks) -> ChecksView {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{Fact, NodeId, RoleName, RoleReason, Term};
-    use mini_raft_core::sim::{Event, EventKind, Setup};
-    use mini_raft_core::time::Micros;
+    use mini_raft_protocol::time::Micros;
+    use mini_raft_protocol::{Fact, NodeId, RoleName, RoleReason, Term};
+    use mini_raft_sim::cluster::{Event, EventKind, Setup};
 
     use super::*;
 

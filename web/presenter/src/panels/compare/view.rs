@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::check::Checks;
-use mini_raft_core::raft::{Index, Log, NodeId};
-use mini_raft_core::sim::{Machine, Status, World};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, Log, NodeId};
+use mini_raft_sim::check::Checks;
+use mini_raft_sim::cluster::{Machine, Status, World};
 use mini_raft_sim::servers::log_of;
 
 use crate::analysis::data::all_keys;
@@ -248,7 +248,7 @@ fn entry_at(world: &World, node: u32, index: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::{Command, Setup, Target};
+    use mini_raft_sim::cluster::{Command, Setup, Target};
 
     use super::*;
     use crate::test_support::test_run::TestRun;

@@ -1,7 +1,7 @@
 //! The texts of the card, besides the steps that are written for a stored run.
 
-use mini_raft_core::raft::{Breaks, Rule};
-use mini_raft_core::scenario::{Check, LeaderIs};
+use mini_raft_protocol::{Breaks, Rule};
+use mini_raft_sim::scenario::{Check, LeaderIs};
 
 use crate::i18n::translate;
 use crate::text;

@@ -1,8 +1,8 @@
 //! What the card shows: the steps that are written for a stored run, or the facts that were measured in any other.
 
-use mini_raft_core::counterexample::{Aim, CardStep, Explanation};
-use mini_raft_core::raft::{Breaks, Rule};
-use mini_raft_core::time::Micros;
+use mini_raft_course::counterexample::{Aim, CardStep, Explanation};
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Breaks, Rule};
 
 use super::strings::{self, why_harmless};
 use crate::i18n::translate;
@@ -168,7 +168,7 @@ fn harmless(case: &Case) -> Option<&'static str> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::counterexample::{explain, stored};
+    use mini_raft_course::counterexample::{explain, stored};
 
     use super::*;
 

@@ -54,7 +54,7 @@ fn the_home_opens_from_an_answer_a_message_log_and_the_laboratory() {
 #[test]
 fn the_home_leads_back_to_a_lesson_of_a_teacher() {
     let mut session = session_in(PageView::Play);
-    let lesson = &mini_raft_core::lesson::library()[1];
+    let lesson = &mini_raft_course::lesson::library()[1];
     session.update(Msg::OpenFile { name: "own.json".to_owned(), text: lesson.json.to_owned() });
     session.update(Msg::ShowCourse);
     assert_eq!(course_view(&session).own_title, Some(lesson.lesson().title));

@@ -1,6 +1,6 @@
 //! What the list of lessons shows.
 
-use mini_raft_core::lesson::{Lesson, Sheet};
+use mini_raft_course::lesson::{Lesson, Sheet};
 use mini_raft_course::progress::{LessonProgress, Series};
 use mini_raft_course::syllabus::{LAST_ESSENTIAL, Syllabus, minutes, subject};
 

@@ -1,8 +1,8 @@
 //! The view of the dashboard.
 
-use mini_raft_core::metrics::{MetricsView, SecondView};
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::metrics::{MetricsView, SecondView};
 
 use crate::analysis::Analysis;
 use crate::analysis::health::Health;
@@ -308,7 +308,7 @@ fn node_row(view: &NodeView) -> NodeRow {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::{Command, Setup, Target};
+    use mini_raft_sim::cluster::{Command, Setup, Target};
 
     use super::*;
     use crate::test_support::test_run::TestRun;

@@ -1,7 +1,7 @@
 //! What the figure of a case shows, and which answers it offers.
 
-use mini_raft_core::raft::{EntryId, Index};
 use mini_raft_course::decision::{Case, Content, Decision};
+use mini_raft_protocol::{EntryId, Index};
 
 use crate::analysis::checked::ReceiverChecks;
 use crate::graphics::entry::Mark;

@@ -1,8 +1,8 @@
 //! The texts of the space-time diagram.
 
-use mini_raft_core::kv::{Op, Outcome};
-use mini_raft_core::sim::event::ClientError;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::event::ClientError;
+use mini_raft_sim::kv::{Op, Outcome};
 
 use crate::history::client_calls::Call;
 use crate::history::diagram_data::{DiagramMark, MarkKind, SentMessage};
@@ -104,8 +104,8 @@ pub fn span_in_view(us: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::run::Run;
-    use mini_raft_core::scenario::builtin;
+    use mini_raft_sim::checked_run::Run;
+    use mini_raft_sim::scenario::builtin;
 
     use super::*;
     use crate::history::client_calls::Calls;

@@ -1,8 +1,8 @@
 //! The view model of the diagram: a line for each node and each client, time downwards, an arrow for each message, a
 //! bar for each operation of a client.
 
-use mini_raft_core::raft::Fact;
-use mini_raft_core::sim::{EventKind, World};
+use mini_raft_protocol::Fact;
+use mini_raft_sim::cluster::{EventKind, World};
 
 use super::proof::with_proof;
 use super::words::wordings;
@@ -294,8 +294,8 @@ fn bands(world: &World, diagram_data: &DiagramData, from_us: u64, to_us: u64) ->
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::NodeId;
-    use mini_raft_core::sim::Event;
+    use mini_raft_protocol::NodeId;
+    use mini_raft_sim::cluster::Event;
 
     use super::*;
     use crate::history::causes::causes_view;

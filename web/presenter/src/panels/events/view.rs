@@ -1,7 +1,7 @@
 //! The view model of the list of events: the latest events that match the user's filter.
 
-use mini_raft_core::raft::Fact;
-use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_protocol::Fact;
+use mini_raft_sim::cluster::{Event, EventKind};
 
 use crate::history::event_filter::is_listed;
 use crate::history::past_events::Past;
@@ -61,7 +61,7 @@ fn line(event: &Event) -> EventLine {
 }
 
 fn tone(kind: &EventKind) -> Tone {
-    use mini_raft_core::raft::RoleName;
+    use mini_raft_protocol::RoleName;
     match kind {
         EventKind::Fact(Fact::RoleChanged { to: RoleName::Leader, .. } | Fact::Committed { .. })
         | EventKind::Return { result: Ok(_), .. }

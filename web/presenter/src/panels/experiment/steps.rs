@@ -3,12 +3,12 @@
 //! A step depends only on the present. So the visitor can act directly at any time, and a result that has moved out of
 //! reach is simply set up again.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{EntryId, Node, NodeId, RoleName, Switchable};
-use mini_raft_core::sim::{Client, Machine, Status, World};
-use mini_raft_core::time::Micros;
 use mini_raft_course::experiments::{Experiment, Results, SERVERS, Write};
 use mini_raft_course::what_if::safety::guarantees_hold;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Node, NodeId, RoleName, Switchable};
+use mini_raft_sim::cluster::{Client, Machine, Status, World};
+use mini_raft_sim::kv::Op;
 use mini_raft_sim::servers::{groups, has_broken_link, has_lost_disk, reaches_majority, voting_node};
 
 use super::view::next_city;

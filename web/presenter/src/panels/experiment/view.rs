@@ -1,7 +1,7 @@
 //! The card: which experiments are done, what the last one has shown, and the next step.
 
-use mini_raft_core::sim::{Client, World};
 use mini_raft_course::experiments::{CITIES, Experiment, SERVERS, acts_for_visitor};
+use mini_raft_sim::cluster::{Client, World};
 
 use super::steps::{Step, next_step, success};
 use crate::msg::{ClusterMsg, Msg, PlaybackMsg};

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::raft::Rule;
 use mini_raft_course::faq::{Entry, entries};
 use mini_raft_course::syllabus::Syllabus;
+use mini_raft_protocol::Rule;
 
 use super::words::{Word, is_typo, listed_words, wording, words};
 use crate::i18n::{in_english, translate};

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::lesson::Question;
-use mini_raft_core::raft::{Configuration, NodeId, Term};
-use mini_raft_core::sim::{Machine, Status, World};
-use mini_raft_core::time::Micros;
+use mini_raft_course::lesson::Question;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Configuration, NodeId, Term};
+use mini_raft_sim::cluster::{Machine, Status, World};
 use mini_raft_sim::servers::{configuration_of, has_lost_disk, works};
 
 use crate::analysis::crash::crash_loss;

@@ -1,9 +1,9 @@
 //! What a handout says about a run.
 
-use mini_raft_core::lesson::Question;
-use mini_raft_core::sim::World;
 use mini_raft_course::attempt::Page;
+use mini_raft_course::lesson::Question;
 use mini_raft_course::parts::Part;
+use mini_raft_sim::cluster::World;
 
 use super::circumstances;
 use crate::cluster_view::log::{LogRow, log_rows};

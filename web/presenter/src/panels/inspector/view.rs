@@ -14,9 +14,9 @@ mod node;
 mod plain;
 mod what_if;
 
-use mini_raft_core::raft::{Clause, Index, NodeId, Term};
-use mini_raft_core::sim::{Event, World};
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_protocol::{Clause, Index, NodeId, Term};
+use mini_raft_sim::cluster::{Event, World};
 
 pub use self::forecast::{Forecast, MessageDetails, message_details};
 use crate::analysis::Analysis;

@@ -2,7 +2,7 @@
 //!
 //! A description is plain text from a file or a link, which anybody may have written.
 
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 
 use crate::stored_english;
 use crate::text::moments::typed;

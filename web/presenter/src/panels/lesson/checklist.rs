@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
-use mini_raft_core::kv::Outcome;
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Check;
-use mini_raft_core::sim::World;
-use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::checklist::{Requirement, Status};
 use mini_raft_course::attempt::{Attempt, Page};
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::World;
+use mini_raft_sim::kv::Outcome;
+use mini_raft_sim::scenario::Check;
 use mini_raft_sim::servers::reaches_majority;
 
 use super::request::Request;

@@ -1,7 +1,7 @@
 //! The choices of a question that the student can also click in the picture: servers on the stage, and entries in the logs.
 
-use mini_raft_core::lesson::{Mark, Question};
 use mini_raft_course::answer::AnswerPart;
+use mini_raft_course::lesson::{Mark, Question};
 use mini_raft_sim::servers::log_of;
 
 use super::view::allows_many;

@@ -1,11 +1,10 @@
 //! Compares the requests that a student has sent with the one that a task asks for, to find out why one does not count.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Check;
-use mini_raft_core::sim::{Client, Command};
 use mini_raft_course::attempt::checklist::{Requirement, Status};
-use mini_raft_sim::cluster::Finished;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Client, Command, Finished};
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::scenario::Check;
 use serde_json::Value;
 
 /// The request that a condition names, by the spellings that it accepts.

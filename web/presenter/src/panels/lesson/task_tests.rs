@@ -1,10 +1,10 @@
 //! What the checklist of each task shows for its solution, and for each of its wrong attempts.
 
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Step;
-use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::{Attempt, Page};
 use mini_raft_course::syllabus::Syllabus;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::scenario::Step;
 
 use super::checklist::{PartView, TaskState, checklist};
 use crate::msg::Unit;

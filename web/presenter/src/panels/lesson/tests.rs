@@ -1,11 +1,11 @@
 //! What the card of a lesson tells a student.
 
-use mini_raft_core::lesson::Lesson;
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::{Attempt, Page};
+use mini_raft_course::lesson::Lesson;
 use mini_raft_course::syllabus::Syllabus;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::scenario::Scenario;
 use serde_json::{Value, json};
 
 use super::checklist::TaskState;

@@ -1,12 +1,12 @@
 //! What the card of a lesson shows.
 
-use mini_raft_core::judge::Standing;
-use mini_raft_core::lesson::{Question, Task};
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::{Action, Attempt, Page, ShownMoves};
+use mini_raft_course::lesson::{Question, Task};
 use mini_raft_course::parts::Part;
 use mini_raft_course::progress::LessonProgress;
 use mini_raft_course::syllabus::{LAST_ESSENTIAL, Syllabus};
+use mini_raft_sim::judge::Standing;
 use mini_raft_sim::scenario;
 
 use super::checklist::{PartView, TaskState, checklist};

@@ -1,8 +1,8 @@
 //! The columns that the run of a common question lists beside the logs.
 
-use mini_raft_core::raft::{EntryId, Index, NodeId, Payload};
-use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::faq::Column;
+use mini_raft_protocol::{EntryId, Index, NodeId, Payload};
+use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::servers::{committed_up_to, log_of};
 
 use super::side_column::{SideCell, SideColumn};

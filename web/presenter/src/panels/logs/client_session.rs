@@ -1,6 +1,6 @@
 //! The picture of a session: beside each log, the client's last request that the server remembers.
 
-use mini_raft_core::sim::World;
+use mini_raft_sim::cluster::World;
 
 use super::side_column::{SideCell, SideColumn};
 use crate::analysis::client_session::{Remembered, client_session};

@@ -1,9 +1,9 @@
 //! Folded logs hide no end and no difference, in any run and at any width.
 
-use mini_raft_core::counterexample::{Aim, stored};
-use mini_raft_core::raft::{Entry, Index, Log, Payload, Rule, Term};
-use mini_raft_core::scenario::{Scenario, library};
+use mini_raft_course::counterexample::{Aim, stored};
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_protocol::{Entry, Index, Log, Payload, Rule, Term};
+use mini_raft_sim::scenario::{Scenario, library};
 use mini_raft_sim::servers::{is_committed, log_of};
 use serde_json::{Value, json};
 

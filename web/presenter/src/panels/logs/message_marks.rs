@@ -1,7 +1,7 @@
 //! What the logs show of the selected AppendEntries: the entries that it carries, and the entry that must match.
 
-use mini_raft_core::raft::Body;
-use mini_raft_core::sim::NetworkPayload;
+use mini_raft_protocol::Body;
+use mini_raft_sim::cluster::NetworkPayload;
 use mini_raft_sim::servers::log_of;
 
 use crate::cluster_view::run_source::RunSource;

@@ -5,8 +5,8 @@
 
 use std::ops::RangeInclusive;
 
-use mini_raft_core::raft::{Entry, EntryId, Index, NodeId};
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_protocol::{Entry, EntryId, Index, NodeId};
+use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::servers::log_of;
 
 use super::cell::LogCellView;

@@ -1,11 +1,11 @@
 //! Builds the picture of the logs for a width: whole if they fit, and otherwise folded.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{Body, Index, NodeId, Payload};
-use mini_raft_core::sim::NetworkPayload;
-use mini_raft_core::time::Micros;
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_course::reason::Reason;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, Index, NodeId, Payload};
+use mini_raft_sim::cluster::NetworkPayload;
+use mini_raft_sim::kv::Op;
 use mini_raft_sim::servers::log_of;
 
 use super::columns::{Column, Priorities, choose_columns, narrow, split_before, total_em};

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use mini_raft_core::raft::NodeId;
+use mini_raft_protocol::NodeId;
 use mini_raft_sim::servers::log_of;
 
 use super::fit::Fit;

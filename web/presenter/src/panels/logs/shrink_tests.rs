@@ -1,7 +1,7 @@
 //! In the laboratory, entries shrink before they pile up, and the newest entry and the first conflict stay in sight.
 
-use mini_raft_core::raft::{Index, Log};
 use mini_raft_course::parts::Parts;
+use mini_raft_protocol::{Index, Log};
 use mini_raft_sim::servers::log_of;
 use serde_json::json;
 

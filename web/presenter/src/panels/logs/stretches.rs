@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::{Index, Log, Payload, Term};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, Log, Payload, Term};
 use mini_raft_sim::servers::log_of;
 
 use crate::session::PageSession;

@@ -1,13 +1,13 @@
 //! What a run or its question is about.
 
-use mini_raft_core::check::Property;
-use mini_raft_core::lesson::Question;
-use mini_raft_core::raft::Rule;
-use mini_raft_core::scenario::Check;
-use mini_raft_core::sim::{Command, Event, EventKind};
-use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::Page;
+use mini_raft_course::lesson::Question;
 use mini_raft_course::parts::Part;
+use mini_raft_protocol::Rule;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::check::Property;
+use mini_raft_sim::cluster::{Command, Event, EventKind};
+use mini_raft_sim::scenario::Check;
 
 use crate::session::PageSession;
 

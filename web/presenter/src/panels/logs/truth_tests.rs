@@ -1,8 +1,8 @@
 //! Every mark in the logs agrees with the trace, and the lessons show their key moments.
 
-use mini_raft_core::raft::{EntryId, NodeId};
-use mini_raft_core::sim::EventKind;
 use mini_raft_course::attempt::{Page, pages};
+use mini_raft_protocol::{EntryId, NodeId};
+use mini_raft_sim::cluster::EventKind;
 
 use super::notes::{LogNote, remark};
 use super::subject::{are_disks_the_subject, are_logs_the_subject};

@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
-use mini_raft_core::lesson::Question;
-use mini_raft_core::raft::{NodeId, Payload, RoleName};
-use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::attempt::Page;
+use mini_raft_course::lesson::Question;
 use mini_raft_course::parts::Part;
+use mini_raft_protocol::{NodeId, Payload, RoleName};
+use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::servers::log_of;
 
 use super::fit::{Fit, RowSize};
@@ -235,8 +235,8 @@ fn is_leader(world: &World, id: NodeId) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::Index;
-    use mini_raft_core::sim::{Command, Target};
+    use mini_raft_protocol::Index;
+    use mini_raft_sim::cluster::{Command, Target};
     use mini_raft_sim::servers::running;
 
     use super::*;

@@ -1,9 +1,9 @@
 //! The view of the network panel.
 
-use mini_raft_core::sim::{Link, World};
+use mini_raft_sim::cluster::{Link, World};
 
 /// Maximum number of nodes in a simulated cluster.
-pub const NODES_MAX: u32 = mini_raft_core::scenario::limits::NODES;
+pub const NODES_MAX: u32 = mini_raft_sim::scenario::limits::NODES;
 
 /// The settings and the state of the network.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -50,9 +50,9 @@ pub fn network_view(world: &World) -> NetworkView {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::NodeId;
-    use mini_raft_core::sim::command::NetworkChange;
-    use mini_raft_core::sim::{Command, Target};
+    use mini_raft_protocol::NodeId;
+    use mini_raft_sim::cluster::command::NetworkChange;
+    use mini_raft_sim::cluster::{Command, Target};
 
     use super::*;
     use crate::test_support::test_run::TestRun;

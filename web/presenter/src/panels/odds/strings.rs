@@ -1,7 +1,7 @@
 //! The texts of the odds.
 
-use mini_raft_core::odds::Awaited;
-use mini_raft_core::time::Micros;
+use mini_raft_course::odds::Awaited;
+use mini_raft_protocol::time::Micros;
 
 use super::chart::Measurement;
 use crate::session::odds::Futures;

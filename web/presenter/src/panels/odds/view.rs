@@ -1,6 +1,6 @@
 //! The view of the odds: the results of many futures of one moment, as histograms.
 
-use mini_raft_core::odds::Future;
+use mini_raft_course::odds::Future;
 
 use super::chart::{ChartView, Measurement, Pick, chart};
 use super::strings;
@@ -96,9 +96,9 @@ fn values(futures: &Futures, of: impl Fn(&Future) -> Option<u64>) -> Vec<Measure
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::odds::Awaited;
-    use mini_raft_core::raft::{Index, Term};
-    use mini_raft_core::time::Micros;
+    use mini_raft_course::odds::Awaited;
+    use mini_raft_protocol::time::Micros;
+    use mini_raft_protocol::{Index, Term};
 
     use super::*;
 

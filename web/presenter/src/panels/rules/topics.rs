@@ -1,6 +1,6 @@
 //! The rules, grouped by subject.
 
-use mini_raft_core::raft::Rule;
+use mini_raft_protocol::Rule;
 
 use crate::i18n::Phrase;
 use crate::phrase;

@@ -1,6 +1,6 @@
 //! What the list of rules shows.
 
-use mini_raft_core::raft::Rule;
+use mini_raft_protocol::Rule;
 
 use super::topics::TOPICS;
 use crate::i18n::translate;

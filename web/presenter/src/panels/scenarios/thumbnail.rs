@@ -1,9 +1,9 @@
 //! A small picture of a scenario, drawn from its steps. It shows the ring of nodes at the moment with the most faults:
 //! the nodes that are down, the links that work, and the other nodes that the steps concern.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Command, Target};
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::{Command, Target};
+use mini_raft_sim::scenario::Scenario;
 
 use crate::graphics::plane::line;
 use crate::stage_layout::geometry::Geometry;

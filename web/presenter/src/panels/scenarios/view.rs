@@ -1,7 +1,7 @@
 //! What the library shows.
 
-use mini_raft_core::scenario::{Scenario, library};
 use mini_raft_course::faq::headings;
+use mini_raft_sim::scenario::{Scenario, library};
 
 use super::thumbnail::{Thumbnail, thumbnail};
 use crate::i18n::{Phrase, translate};

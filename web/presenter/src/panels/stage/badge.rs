@@ -1,7 +1,7 @@
 //! The badge on the lower edge of a server: what it counts, or else its tags. It has at most two rows.
 
-use mini_raft_core::raft::{NodeId, Term};
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_protocol::{NodeId, Term};
 
 use super::figure::{BASELINE, Figure, Picture, PictureKind, Tone, WRAP_RATIO, rows_below_middle, transform};
 use super::scene::Scene;

@@ -1,10 +1,10 @@
 //! The clients, each with its request and what has become of it.
 
-use mini_raft_core::kv::{ClientId, Op, Outcome};
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::Client;
-use mini_raft_core::sim::event::ClientError;
 use mini_raft_course::reason::Reason;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::Client;
+use mini_raft_sim::cluster::event::ClientError;
+use mini_raft_sim::kv::{ClientId, Op, Outcome};
 
 use super::figure::Tone;
 use super::note::{Rank, Report};

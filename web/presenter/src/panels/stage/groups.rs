@@ -1,10 +1,10 @@
 //! The groups of servers: the sides of a partition, the old and the new members, and sites.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::Machine;
 use mini_raft_course::parts::Part;
 use mini_raft_course::reason::Reason;
 use mini_raft_course::sites::Site;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::Machine;
 
 use super::figure::Tone;
 use super::note::{Rank, Report};

@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use mini_raft_core::time::Micros;
 use mini_raft_course::parts::Part;
 use mini_raft_course::reason::Reason;
+use mini_raft_protocol::time::Micros;
 
 use super::note::Rank;
 use super::scene::Moment;

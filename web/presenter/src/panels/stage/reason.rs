@@ -1,8 +1,8 @@
 //! Which reason the page draws now, and what its picture says in words.
 
-use mini_raft_core::lesson::Question;
-use mini_raft_core::raft::Rule;
+use mini_raft_course::lesson::Question;
 use mini_raft_course::reason::Reason;
+use mini_raft_protocol::Rule;
 
 use super::two_groups::two_groups;
 use crate::analysis::client_session::client_session;

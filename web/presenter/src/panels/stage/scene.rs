@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::{NodeId, Rule};
 use mini_raft_course::parts::Part;
 use mini_raft_course::reason::Reason;
+use mini_raft_protocol::{NodeId, Rule};
 
 use super::badge::Tag;
 use super::clients::{ClientView, clients};

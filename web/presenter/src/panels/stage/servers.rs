@@ -12,10 +12,10 @@
 //! 4. Test it with `assert_says` in `tests.rs`. `tests/e2e/overlaps.test.mjs` fails if the mark touches anything else.
 //! 5. Run `make translations`.
 
-use mini_raft_core::raft::{EntryId, Node, NodeId, RoleName, Switchable};
-use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::parts::Part;
 use mini_raft_course::reason::Reason;
+use mini_raft_protocol::{EntryId, Node, NodeId, RoleName, Switchable};
+use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::servers::{has_lost_disk, reaches_majority};
 
 use super::badge::{Row, Tag};

@@ -1,7 +1,7 @@
 //! The logs and the caption of a slide or a saved picture. Those on the page are HTML, which a picture cannot hold.
 
-use mini_raft_core::raft::Index;
 use mini_raft_course::parts::Parts;
+use mini_raft_protocol::Index;
 
 use super::figure::{Figure, Picture, PictureKind, rows_below_middle};
 use crate::analysis::data::{Repeat, repeat};

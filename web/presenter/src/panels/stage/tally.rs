@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::{EntryId, Index, Node, NodeId, Payload, RoleName, Switchable};
 use mini_raft_course::parts::Part;
+use mini_raft_protocol::{EntryId, Index, Node, NodeId, Payload, RoleName, Switchable};
 
 use super::badge::Row;
 use super::scene::{Moment, SUBJECT_WIDTH};

@@ -157,7 +157,7 @@ fn distance_from_button(area: &Rectangle, point: Point) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::NodeId;
+    use mini_raft_protocol::NodeId;
 
     use super::*;
     use crate::stage_layout::arrangement::Arrangement;

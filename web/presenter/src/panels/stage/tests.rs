@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::scenario::{Scenario, builtin};
-use mini_raft_core::sim::Endpoint;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Parts;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::Endpoint;
+use mini_raft_sim::scenario::{Scenario, builtin};
 
 use super::badge::badges;
 use super::drawing::drawing;

@@ -1,6 +1,6 @@
 //! The rings of the election timers.
 
-use mini_raft_core::sim::{Machine, Status, World};
+use mini_raft_sim::cluster::{Machine, Status, World};
 
 use crate::analysis::membership::is_idle_outsider;
 use crate::graphics::term_colour::{HUES, hue};

@@ -1,6 +1,6 @@
 //! The tallies, values and groups on the stage agree with the trace, at thousands of moments of many random runs.
 
-use mini_raft_core::raft::{NodeId, RoleName};
+use mini_raft_protocol::{NodeId, RoleName};
 
 use super::figure::Tone;
 use super::groups::GroupKind;

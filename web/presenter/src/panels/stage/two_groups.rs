@@ -1,9 +1,9 @@
 //! The picture of two groups of servers: two majorities, or the old and the new members. The stage draws each group as
 //! a band (see `bands.rs`), and the logs as a column of the same look.
 
-use mini_raft_core::kv::{KvCommand, Op};
-use mini_raft_core::raft::{EntryId, NodeId, Payload};
 use mini_raft_course::reason::Reason;
+use mini_raft_protocol::{EntryId, NodeId, Payload};
+use mini_raft_sim::kv::{KvCommand, Op};
 
 use super::reason::shown_reason;
 use crate::analysis::Analysis;

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::Index;
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_protocol::Index;
+use mini_raft_sim::cluster::{Machine, World};
+use mini_raft_sim::kv::Op;
 
 use super::figure::NARROWEST;
 use super::scene::Moment;
@@ -200,7 +200,7 @@ pub fn fitted_name(name: &str) -> (String, Option<f64>) {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::NodeId;
+    use mini_raft_protocol::NodeId;
 
     use super::*;
     use crate::analysis::membership::MemberKind::{Forgetful, Learner, Outside, Voter};

@@ -1,7 +1,7 @@
 //! The messages that wait in a run by hand: a stack on each link, where it covers nothing.
 
-use mini_raft_core::sim::NetworkPayload;
 use mini_raft_course::moves::by_hand::is_for_moves;
+use mini_raft_sim::cluster::NetworkPayload;
 
 use super::figure::rows_below_middle;
 use crate::graphics::plane::{LineSegment, Point, Rectangle};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::Op;
+use mini_raft_sim::kv::Op;
 use mini_raft_sim::scenario::Action;
 
 use crate::t;

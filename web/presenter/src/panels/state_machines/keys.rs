@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::{Entry, Index};
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_protocol::{Entry, Index};
+use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::servers::log_of;
 
 use super::view::KEYS_MAX;

@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::Index;
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_protocol::Index;
+use mini_raft_sim::cluster::{Machine, World};
 
 use super::keys::{ranked_keys, written_keys};
 use super::view::KEYS_MAX;

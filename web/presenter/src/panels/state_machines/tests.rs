@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::{Index, NodeId};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::EventKind;
 use mini_raft_course::syllabus::Syllabus;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{Index, NodeId};
+use mini_raft_sim::cluster::EventKind;
+use mini_raft_sim::scenario::Scenario;
 
 use super::keys::has_table;
 use super::light::lit_entries;

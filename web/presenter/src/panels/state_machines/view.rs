@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::{Machine, World};
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::{Machine, World};
 
 use crate::analysis::Analysis;
 use crate::analysis::data::{differ, has_all_keys};
@@ -226,9 +226,9 @@ fn key_row(key: &Arc<str>, world: &World, ahead: Option<&Machine>) -> KeyRow {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::kv::Op;
-    use mini_raft_core::raft::NodeId;
-    use mini_raft_core::sim::{Command, Target};
+    use mini_raft_protocol::NodeId;
+    use mini_raft_sim::cluster::{Command, Target};
+    use mini_raft_sim::kv::Op;
 
     use super::*;
     use crate::test_support::test_run::TestRun;

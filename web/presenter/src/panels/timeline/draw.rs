@@ -267,7 +267,7 @@ const STEP_US_MAX: u64 = 36_000_000_000;
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::time::Micros;
+    use mini_raft_protocol::time::Micros;
 
     use super::*;
 

@@ -1,7 +1,7 @@
 //! The view model of the timeline: the whole run with its history, and the other branches.
 
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::{Branches, parting};
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::timeline::{Branches, parting};
 
 use crate::graphics::scale::first_round;
 use crate::history::timeline_summary::{TimelineMark, TimelineSummary};

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::raft::{EntryId, NodeId, Term};
-use mini_raft_core::sim::InitialError;
 use mini_raft_course::typed_logs::{
     BrokenRule, CommandConflict, Election, Existence, Fate, LeaderConflict, LostCommand, LostElection,
     Outlook, STEPS_MAX, Threat, TypedLogs,
 };
 use mini_raft_course::what_if::ballot::{Ballot, Eligibility};
+use mini_raft_protocol::{EntryId, NodeId, Term};
+use mini_raft_sim::cluster::InitialError;
 
 use crate::analysis::tally::majority_of;
 use crate::i18n::Phrase;

@@ -1,10 +1,10 @@
 //! What the dialog shows of a text.
 
-use mini_raft_core::scenario::Scenario;
 use mini_raft_course::typed_logs::{
     Existence, Fate, LeaderConflict, LostCommand, Outlook, Reading, TypedLogs,
 };
 use mini_raft_course::what_if::ballot::Ballot;
+use mini_raft_sim::scenario::Scenario;
 
 use super::assumptions;
 use super::reading::{ReadingNote, notes};

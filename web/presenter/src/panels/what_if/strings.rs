@@ -1,7 +1,7 @@
 //! The names of the overlays, and their badges.
 
-use mini_raft_core::raft::{Node, Switchable};
 use mini_raft_course::what_if::repair::Back;
+use mini_raft_protocol::{Node, Switchable};
 
 use super::view::{Chance, Overlay};
 use crate::analysis::crash::CrashLoss;

@@ -1,10 +1,10 @@
 //! The overlays of *What if …*: which nodes could win an election now, which entries are safe whatever fails, and what
 //! each node would lose in a crash. All are pure functions of the present state of a world.
 
-use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::{Eligibility, ballot};
 use mini_raft_course::what_if::repair::{Back, win_once_back};
 use mini_raft_course::what_if::safety::{log_guarantees_hold, safe_up_to};
+use mini_raft_sim::cluster::{Machine, World};
 
 use super::strings;
 use crate::analysis::crash::crash_loss;

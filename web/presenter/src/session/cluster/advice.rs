@@ -1,12 +1,12 @@
 //! Explains why an election that the user has tried to start does not take place, and offers what would work. To find
 //! out in advance, it simulates the next moments in a copy of the run.
 
-use mini_raft_core::raft::{Fact, NodeId, RoleName, VoteRefusal};
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Command, EventKind, Machine, Status, World};
-use mini_raft_core::time::Micros;
 use mini_raft_course::moves::split_vote;
 use mini_raft_course::what_if::ballot::ballot;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, NodeId, RoleName, VoteRefusal};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, EventKind, Machine, Status, World};
 use mini_raft_sim::servers::reaches_majority;
 
 use crate::analysis::election::{best_ballot, can_elect};

@@ -1,13 +1,12 @@
 //! Translates the user's messages into commands to the world.
 
-use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::raft::{Answer, Input, MembershipChange, NodeId, ProposalId, Refusal};
-use mini_raft_core::scenario::limits;
-use mini_raft_core::sim::command::{LinkTargets, MessageFilter, NetworkChange, TimerMove};
-use mini_raft_core::sim::{Command, Status, Target, World};
-use mini_raft_core::time::Micros;
-use mini_raft_sim::servers;
-use mini_raft_sim::servers::running;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Answer, Input, MembershipChange, NodeId, ProposalId, Refusal};
+use mini_raft_sim::cluster::command::{LinkTargets, MessageFilter, NetworkChange, TimerMove};
+use mini_raft_sim::cluster::{Command, Status, Target, World};
+use mini_raft_sim::kv::{ClientId, Op};
+use mini_raft_sim::scenario::limits;
+use mini_raft_sim::servers::{self, running};
 
 use crate::analysis::links::beyond_split;
 use crate::msg::{ClusterMsg, MemberChange, NetworkUpdate, YOU};

@@ -5,8 +5,8 @@ mod advice;
 mod commands;
 mod visitor_requests;
 
-use mini_raft_core::sim::{Command, Event};
-use mini_raft_core::timeline::Timeline;
+use mini_raft_sim::cluster::{Command, Event};
+use mini_raft_sim::timeline::Timeline;
 
 pub(super) use self::commands::commands;
 use self::commands::{beyond_limits, refused_change};

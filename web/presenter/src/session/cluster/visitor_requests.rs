@@ -4,14 +4,14 @@
 //! once, because each retry would add an entry. Such a request is never sent again, so the next one need not wait for
 //! its answer, and takes an idle client.
 
-use mini_raft_core::kv::ClientId;
-use mini_raft_core::raft::{NodeId, RoleName};
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Command, Endpoint, World};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
 use mini_raft_course::experiments::CLIENTS;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{NodeId, RoleName};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Endpoint, World};
+use mini_raft_sim::kv::ClientId;
 use mini_raft_sim::servers::{reaches_majority, voting_node};
+use mini_raft_sim::timeline::Timeline;
 
 use crate::analysis::election::can_elect;
 use crate::analysis::visitor::{idle_client, is_at_limit, sending_client};

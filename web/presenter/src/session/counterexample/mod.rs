@@ -6,12 +6,12 @@ mod search;
 use std::cell::OnceCell;
 use std::rc::Rc;
 
-use mini_raft_core::counterexample::{Aim, CardStep, Explanation, card, explain, kept, stored};
-use mini_raft_core::raft::{Breaks, Rule};
-use mini_raft_core::scenario::link::{from_link, to_link};
-use mini_raft_core::scenario::{Scenario, limits};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
+use mini_raft_course::counterexample::{Aim, CardStep, Explanation, card, explain, kept, stored};
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Breaks, Rule};
+use mini_raft_sim::scenario::link::{from_link, to_link};
+use mini_raft_sim::scenario::{Scenario, limits};
+use mini_raft_sim::timeline::Timeline;
 
 use self::search::read_output;
 pub use self::search::{SEARCH, Search, search};

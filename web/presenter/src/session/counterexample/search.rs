@@ -1,8 +1,8 @@
 //! The search for a counterexample in the page's worker, and the texts between the two.
 
-use mini_raft_core::counterexample::{self, Aim, name, shrink};
-use mini_raft_core::raft::Rule;
-use mini_raft_core::scenario::Scenario;
+use mini_raft_course::counterexample::{self, Aim, name, shrink};
+use mini_raft_protocol::Rule;
+use mini_raft_sim::scenario::Scenario;
 
 /// The first word of a request to the worker.
 pub const SEARCH: &str = "search";

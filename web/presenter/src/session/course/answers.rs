@@ -1,12 +1,12 @@
 //! The possible answers of a question in words, and why each is right or wrong.
 
-use mini_raft_core::lesson::{Choice, Lesson, Logs, Mark, Question};
-use mini_raft_core::scenario::Step;
-use mini_raft_core::sim::World;
-use mini_raft_core::time::Micros;
 use mini_raft_course::answer::{AnswerPart, is_same_answer};
 use mini_raft_course::decision::{Case, Decision};
+use mini_raft_course::lesson::{Choice, Lesson, Logs, Mark, Question};
 use mini_raft_course::progress::LessonProgress;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::World;
+use mini_raft_sim::scenario::Step;
 
 use super::stored_answers;
 use crate::msg::Unit;

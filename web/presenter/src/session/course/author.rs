@@ -1,9 +1,9 @@
 //! Offers the run on the screen to a teacher who makes a lesson of it.
 
-use mini_raft_core::lesson::Lesson;
-use mini_raft_core::time::Micros;
 use mini_raft_course::authoring::{LessonForm, Outline, Suggestions};
+use mini_raft_course::lesson::Lesson;
 use mini_raft_course::moves::made::Made;
+use mini_raft_protocol::time::Micros;
 
 use super::answers::in_words;
 use crate::msg::Unit;

@@ -1,8 +1,8 @@
 //! How a lesson and the place on the screen belong together. A lesson has one place for its cards and its question, and
 //! one for each task. Any other run that comes from it has a numbered place, from which Learn leads back.
 
-use mini_raft_core::lesson::Lesson;
 use mini_raft_course::attempt::{Attempt, AttemptState, NewRun};
+use mini_raft_course::lesson::Lesson;
 use mini_raft_course::reason::Reason;
 use serde::{Deserialize, Serialize};
 

@@ -12,15 +12,15 @@ pub(super) mod stored_answers;
 #[cfg(test)]
 mod tests;
 
-use mini_raft_core::lesson::Lesson;
-use mini_raft_core::scenario::Mistakes;
-use mini_raft_core::scenario::link::text_to_link;
-use mini_raft_core::sim::{Command, Setup};
-use mini_raft_core::time::Micros;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::{Action, Attempt, DemoStep, Page};
+use mini_raft_course::lesson::Lesson;
 use mini_raft_course::progress::{Damaged, Progress, name_of_own};
 use mini_raft_course::syllabus::Syllabus;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Command, Setup};
+use mini_raft_sim::scenario::Mistakes;
+use mini_raft_sim::scenario::link::text_to_link;
 
 pub use self::answers::{CheckedChoice, choices};
 pub use self::author::{lesson_draft, lesson_key, lesson_suggestions, question_suggestions};

@@ -3,17 +3,17 @@
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
-use mini_raft_core::judge::Standing;
-use mini_raft_core::lesson::{Question, Select};
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Command, Setup, World};
-use mini_raft_core::timeline::Timeline;
 use mini_raft_course::answer::{AnswerPart, is_same_answer};
 use mini_raft_course::attempt::{Action, Attempt, Demo, NewRun, Page, Rest, end_of_requests};
 use mini_raft_course::decision::{Case, Consequence};
+use mini_raft_course::lesson::{Question, Select};
 use mini_raft_course::parts::Parts;
 use mini_raft_course::progress::LessonProgress;
 use mini_raft_course::syllabus::Syllabus;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Command, Setup, World};
+use mini_raft_sim::judge::Standing;
+use mini_raft_sim::timeline::Timeline;
 
 use super::answers::{CheckedChoice, checked_choices, in_words, right_answer, stored_answer};
 use super::lesson_places::{LessonBookmark, place_name, run_of_lesson};

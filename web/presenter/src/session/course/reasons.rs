@@ -1,13 +1,13 @@
 //! Why each choice of a computed question is right or wrong, in a sentence.
 
-use mini_raft_core::lesson::{Lesson, Mark, Question};
-use mini_raft_core::raft::{EntryId, Fact, Index, NodeId, RoleName};
-use mini_raft_core::scenario::EventLike;
-use mini_raft_core::sim::{Command, Event, EventKind, World};
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Attempt;
 use mini_raft_course::decision::{Case, Decision};
+use mini_raft_course::lesson::{Lesson, Mark, Question};
 use mini_raft_course::what_if::ballot::{Ballot, ballot};
+use mini_raft_protocol::{EntryId, Fact, Index, NodeId, RoleName};
+use mini_raft_sim::cluster::{Command, Event, EventKind, World};
+use mini_raft_sim::scenario::EventLike;
 use serde_json::Value;
 
 use crate::analysis::commit::fate;

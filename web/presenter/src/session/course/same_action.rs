@@ -3,9 +3,9 @@
 
 use std::mem::discriminant;
 
-use mini_raft_core::sim::command::MessageFilter;
-use mini_raft_core::sim::{Command, Endpoint, Event, Target, World};
 use mini_raft_course::attempt::cuts;
+use mini_raft_sim::cluster::command::MessageFilter;
+use mini_raft_sim::cluster::{Command, Endpoint, Event, Target, World};
 
 /// Whether the commands of an action do in this world what the step would do.
 pub(super) fn is_same_action(action: &[Command], step: &Command, world: &World) -> bool {

@@ -1,11 +1,11 @@
 //! What the page shows and highlights during a lesson.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::Command;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::lesson::{About, Mark, Question};
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::Command;
 
 use super::{Course, OpenLesson};
 use crate::msg::Unit;

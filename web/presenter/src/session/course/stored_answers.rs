@@ -1,10 +1,10 @@
 //! Reads the answers that stored progress has only as English words. These words are a file format, so
 //! they stay as they are when the page's words change.
 
-use mini_raft_core::lesson::{Mark, Question};
-use mini_raft_core::raft::{EntryId, Index, Term};
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::decision::Decision;
+use mini_raft_course::lesson::{Mark, Question};
+use mini_raft_protocol::{EntryId, Index, Term};
 
 use crate::text::lesson::log;
 
@@ -84,7 +84,7 @@ fn index(word: &str) -> Option<Index> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::NodeId;
+    use mini_raft_protocol::NodeId;
 
     use super::*;
 

@@ -1,8 +1,8 @@
 //! Tests that the progress of several tabs and of files is merged.
 
-use mini_raft_core::lesson::Mark;
-use mini_raft_core::raft::NodeId;
+use mini_raft_course::lesson::Mark;
 use mini_raft_course::progress::LessonProgress;
+use mini_raft_protocol::NodeId;
 
 use super::*;
 use crate::session::tests::session;

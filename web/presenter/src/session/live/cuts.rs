@@ -4,10 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::replay::Reader;
-use mini_raft_core::sim::{Machine, Status, World};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Machine, Status, World};
+use mini_raft_sim::trace_reader::Reader;
 use serde_json::Value;
 
 use super::observations::Observations;

@@ -2,9 +2,9 @@
 //!
 //! A node usually sends one by itself. But no node knows that the page has skipped a line.
 
-use mini_raft_core::replay::Reader;
-use mini_raft_core::sim::Machine;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::Machine;
+use mini_raft_sim::trace_reader::Reader;
 
 /// How long a node has to send the view by itself. The wait doubles with each request, because views are large.
 const FIRST_WAIT: Micros = Micros::from_millis(500);

@@ -1,10 +1,10 @@
 //! The times in which the page has seen nothing of a real cluster. What happened then gets no time: the story has one
 //! line for a whole gap, which compares the cluster before and after it.
 
-use mini_raft_core::raft::{Index, NodeId, Term};
-use mini_raft_core::replay::Reader;
-use mini_raft_core::sim::{Machine, Status, World};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, NodeId, Term};
+use mini_raft_sim::cluster::{Machine, Status, World};
+use mini_raft_sim::trace_reader::Reader;
 
 use super::{is_event, is_up, node_of, number_of};
 

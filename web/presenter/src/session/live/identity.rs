@@ -1,6 +1,6 @@
 //! Notices that a stream does not continue the record: it is of other nodes, or of a new cluster at the same address.
 
-use mini_raft_core::replay::Reader;
+use mini_raft_sim::trace_reader::Reader;
 use serde_json::Value;
 
 use super::{Observation, is_event};

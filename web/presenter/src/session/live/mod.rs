@@ -11,10 +11,10 @@ mod writes;
 
 use std::sync::Arc;
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::replay::Reader;
-use mini_raft_core::sim::{Machine, World};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Machine, World};
+use mini_raft_sim::trace_reader::Reader;
 use serde_json::Value;
 
 use self::cuts::Cuts;

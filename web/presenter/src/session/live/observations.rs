@@ -1,10 +1,10 @@
 //! What the page learns of a real cluster later than it has happened. The record has such news at the moment at which it
 //! arrives, if at all. The story must not tell it as if it happened then.
 
-use mini_raft_core::raft::{NodeId, RoleName, Term};
-use mini_raft_core::replay::Reader;
-use mini_raft_core::sim::{Command, EventKind, Machine};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{NodeId, RoleName, Term};
+use mini_raft_sim::cluster::{Command, EventKind, Machine};
+use mini_raft_sim::trace_reader::Reader;
 
 use super::cuts::LinkChange;
 use super::{Gap, is_event, node_of, number_of};

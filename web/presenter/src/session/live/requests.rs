@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::kv::{ClientId, Op, Outcome};
-use mini_raft_core::raft::{Index, NodeId, Term};
-use mini_raft_core::sim::event::{ClientError, Event, EventKind};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, NodeId, Term};
+use mini_raft_sim::cluster::event::{ClientError, Event, EventKind};
+use mini_raft_sim::kv::{ClientId, Op, Outcome};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 use serde_json::Value;
 
 /// The writes that the cluster has committed while the page watched it.

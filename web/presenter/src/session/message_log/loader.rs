@@ -5,10 +5,10 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use mini_raft_audit::{Audit, Mapping, MessageWriter, ReadError};
-use mini_raft_core::scenario::{KeyMoment, Scenario};
-use mini_raft_core::sim::{Record, Setup};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Record, Setup};
+use mini_raft_sim::scenario::{KeyMoment, Scenario};
+use mini_raft_sim::timeline::Timeline;
 use serde::Deserialize;
 
 use crate::message_log::{Conversion, LogFile, MessageLog, is_message_log};

@@ -3,7 +3,7 @@
 mod loader;
 
 use mini_raft_audit::{EventKind, Finding};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 
 pub use self::loader::{EXAMPLE, LogLoader};
 use super::PageSession;

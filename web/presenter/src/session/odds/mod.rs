@@ -2,12 +2,12 @@
 
 mod worker_protocol;
 
-use mini_raft_core::odds::{Awaited, commands_of_future};
-use mini_raft_core::raft::{Index, NodeId};
-use mini_raft_core::sim::World;
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
+use mini_raft_course::odds::{Awaited, commands_of_future};
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, NodeId};
+use mini_raft_sim::cluster::World;
 use mini_raft_sim::servers::{is_committed, log_of};
+use mini_raft_sim::timeline::Timeline;
 
 pub use self::worker_protocol::{FUTURES, Futures, simulate_futures};
 use self::worker_protocol::{read_output, request};

@@ -2,11 +2,11 @@
 
 use std::fmt::Write;
 
-use mini_raft_core::odds::{Awaited, Future, Odds};
-use mini_raft_core::raft::{Index, Term};
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::time::Micros;
+use mini_raft_course::odds::{Awaited, Future, Odds};
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Index, Term};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::scenario::Scenario;
 
 /// Number of futures in an answer.
 pub const FUTURES: u64 = 1_000;
@@ -126,7 +126,7 @@ fn decode_span(number: u64) -> Option<Micros> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::scenario::library;
+    use mini_raft_sim::scenario::library;
 
     use super::*;
     use crate::msg::{Msg, OddsMsg};

@@ -4,10 +4,10 @@ mod scripted_client;
 
 use std::sync::LazyLock;
 
-use mini_raft_core::kv::{ClientId, Op};
-use mini_raft_core::scenario::{Scenario, Step};
-use mini_raft_core::sim::{Command, Target};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Command, Target};
+use mini_raft_sim::kv::{ClientId, Op};
+use mini_raft_sim::scenario::{Scenario, Step};
 
 pub(super) use self::scripted_client::{end_of_race, stop_client, why_forbidden};
 use super::run::ActiveRun;

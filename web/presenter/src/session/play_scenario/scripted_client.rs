@@ -1,10 +1,10 @@
 //! Keeps the scripted client out of the visitor's way: it stops at their first action, and never overwrites their value.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::{Client, Command, EventKind, World};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Client, Command, EventKind, World};
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::timeline::Timeline;
 
 use super::{CITIES, REQUESTS, is_in_script, is_scripted};
 use crate::analysis::requests::SCRIPTED_CLIENT;

@@ -1,8 +1,8 @@
 //! The break-points, and which events meet them.
 
-use mini_raft_core::check::Checks;
-use mini_raft_core::raft::{Fact, RoleName};
-use mini_raft_core::sim::{Endpoint, Event, EventKind};
+use mini_raft_protocol::{Fact, RoleName};
+use mini_raft_sim::check::Checks;
+use mini_raft_sim::cluster::{Endpoint, Event, EventKind};
 
 use crate::msg::{BreakCondition, Breakpoint};
 
@@ -57,7 +57,7 @@ fn is_repeated(event: &Event, checks: &Checks) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::NodeId;
+    use mini_raft_protocol::NodeId;
 
     use super::*;
     use crate::test_support::test_run::TestRun;

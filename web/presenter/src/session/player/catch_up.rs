@@ -3,7 +3,7 @@
 //! A short way is simulated at once. A long one continues in the next frames, and shows its progress. The run has its
 //! place from the beginning, and its bookmark says where it is going. So the user can leave it, or reload, at any time.
 
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
 
 use super::{Announcer, NoticeView, Player, Tone};
 use crate::msg::Msg;

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use mini_raft_core::sim::{DropReason, Endpoint, Event, EventKind, NetworkPayload, World};
+use mini_raft_sim::cluster::{DropReason, Endpoint, Event, EventKind, NetworkPayload, World};
 
 use crate::graphics::plane::Point;
 use crate::stage_layout::geometry::Geometry;

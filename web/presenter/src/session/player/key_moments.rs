@@ -1,8 +1,8 @@
 //! The key moments of a scenario. Playback slows down before each, pauses there once, and shows its title. The titles
 //! describe the run of the unchanged scenario, so the moments after a change do not count.
 
-use mini_raft_core::scenario::KeyMoment;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::scenario::KeyMoment;
 
 use super::{Goal, NoticeView, Player, Purpose, Tone};
 use crate::msg::Direction;

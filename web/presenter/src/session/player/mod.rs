@@ -14,11 +14,11 @@ mod playback;
 mod stage;
 mod switch_run;
 
-use mini_raft_core::play::judge;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Command, CommandError, Event};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::{Timeline, parting};
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Command, CommandError, Event};
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::scenario_runner::judge;
+use mini_raft_sim::timeline::{Timeline, parting};
 
 use self::announcer::Announcer;
 pub use self::breakpoints::Breakpoints;

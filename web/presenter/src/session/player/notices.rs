@@ -1,6 +1,6 @@
 //! What the page tells the user: a notice, and the reason why it has refused something.
 
-use mini_raft_core::play::Verdict;
+use mini_raft_sim::scenario_runner::Verdict;
 
 use crate::i18n::{Phrase, is_translated};
 use crate::msg::Msg;

@@ -5,11 +5,11 @@
 
 use std::ops::RangeInclusive;
 
-use mini_raft_core::kv::KvCommand;
-use mini_raft_core::raft::{Body, Entry, Index, Node, Payload, RoleName, Switchable};
-use mini_raft_core::sim::{Client, DropReason, Flight, NetworkPayload, World};
-use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand::LATENCY;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, Entry, Index, Node, Payload, RoleName, Switchable};
+use mini_raft_sim::cluster::{Client, DropReason, Flight, NetworkPayload, World};
+use mini_raft_sim::kv::KvCommand;
 use mini_raft_sim::servers::{are_connected, reaches, reaches_majority, voting_node};
 
 use super::Player;

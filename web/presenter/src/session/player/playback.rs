@@ -1,8 +1,8 @@
 //! Whether the run plays, and how fast: at the speed of the scenario or of the user, and slower before a key moment.
 
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::time::Micros;
 use mini_raft_course::moves::by_hand;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::scenario::Scenario;
 
 use crate::session::play_scenario;
 use crate::session::run::ActiveRun;

@@ -1,9 +1,9 @@
 //! The positions of the nodes and the messages on the stage.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::{Event, World};
 use mini_raft_course::moves::by_hand::is_for_moves;
 use mini_raft_course::sites::Site;
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::{Event, World};
 
 use super::fading_messages::FadingMessages;
 use super::pace::flies_in_move;

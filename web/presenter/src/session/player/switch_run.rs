@@ -1,7 +1,7 @@
 //! Puts another run on the screen. The run that leaves is stored at its place, or among that place's replaced runs.
 
-use mini_raft_core::scenario::Scenario;
 use mini_raft_course::sites::Site;
+use mini_raft_sim::scenario::Scenario;
 
 use super::{Announcer, Breakpoints, Changes, KeyMoments, Player};
 use crate::msg::{LibraryMsg, Place};

@@ -2,12 +2,12 @@
 
 use std::ops::Range;
 
-use mini_raft_core::scenario::{Builtin, Check, Expect, KeyMoment, Scenario, Step, library, limits};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
 use mini_raft_course::faq::headings;
 use mini_raft_course::moves::by_hand::GAP;
 use mini_raft_course::typed_logs::TypedNames;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::scenario::{Builtin, Check, Expect, KeyMoment, Scenario, Step, library, limits};
+use mini_raft_sim::timeline::Timeline;
 
 use super::ActiveRun;
 use crate::session::play_scenario;

@@ -2,10 +2,10 @@
 
 use std::collections::VecDeque;
 
-use mini_raft_core::sim::Event;
-use mini_raft_core::time::Micros;
 use mini_raft_course::experiments::ResultHistory;
 use mini_raft_course::faq::Entry;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::Event;
 
 use crate::analysis::series::SeriesEvents;
 use crate::history::important_events::is_branch_milestone;

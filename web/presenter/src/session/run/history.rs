@@ -5,9 +5,9 @@
 
 use std::collections::VecDeque;
 
-use mini_raft_core::sim::Event;
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::BranchId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::Event;
+use mini_raft_sim::timeline::BranchId;
 
 use super::branch_summary::BranchSummary;
 use crate::history::important_events::ImportantEvents;
@@ -223,8 +223,8 @@ fn is_enough(first: u64, count: u64) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::Term;
-    use mini_raft_core::sim::EventKind;
+    use mini_raft_protocol::Term;
+    use mini_raft_sim::cluster::EventKind;
 
     use super::*;
 

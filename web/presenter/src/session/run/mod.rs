@@ -10,17 +10,17 @@ use std::collections::VecDeque;
 use std::ops::Range;
 use std::rc::Rc;
 
-use mini_raft_core::check::Checks;
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Event, Setup, World};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::{BranchId, Branches, Timeline};
 use mini_raft_course::experiments::Results;
 use mini_raft_course::faq::{self, Entry};
 use mini_raft_course::reason::Reason;
 use mini_raft_course::sites::Site;
 use mini_raft_course::what_if::safety::log_guarantees_hold;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::check::Checks;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::{Event, Setup, World};
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::timeline::{BranchId, Branches, Timeline};
 
 pub(super) use self::as_scenario::scenario_of;
 use self::branch_summary::BranchSummary;
@@ -435,7 +435,7 @@ impl ActiveRun {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::scenario::library;
+    use mini_raft_sim::scenario::library;
 
     use super::*;
     use crate::session::speed::SPEED_DEFAULT;

@@ -1,11 +1,11 @@
 //! The moves of a run by hand. They are not stored: each is the commands of one moment in the journal.
 
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Command, Event, Setup};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
 use mini_raft_course::moves::by_hand;
 use mini_raft_course::moves::made::Made;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Command, Event, Setup};
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::timeline::Timeline;
 
 use super::ActiveRun;
 use crate::analysis::waiting::messages_of_moves;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::Setup;
-use mini_raft_core::timeline::{BranchId, Restoration};
+use mini_raft_sim::cluster::Setup;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::timeline::{BranchId, Restoration};
 
 use super::ActiveRun;
 use super::branch_summary::BranchSummary;

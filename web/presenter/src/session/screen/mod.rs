@@ -10,9 +10,9 @@ mod parts;
 #[cfg(test)]
 mod tests;
 
-use mini_raft_core::raft::RoleName;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_protocol::RoleName;
 use mini_raft_sim::servers::running;
 
 use super::PageSession;

@@ -1,7 +1,7 @@
 //! Searches the run for the next or the previous event of a kind, and simulates further if necessary.
 
-use mini_raft_core::sim::Event;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::Event;
 
 use crate::msg::Direction;
 use crate::session::player::Player;

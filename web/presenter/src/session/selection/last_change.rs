@@ -1,7 +1,7 @@
 //! Finds the event that last changed a field of a node.
 
-use mini_raft_core::raft::{Body, Fact, HardState, Message, NodeId, RoleName, Term};
-use mini_raft_core::sim::{Endpoint, Event, EventKind, NetworkPayload, World};
+use mini_raft_protocol::{Body, Fact, HardState, Message, NodeId, RoleName, Term};
+use mini_raft_sim::cluster::{Endpoint, Event, EventKind, NetworkPayload, World};
 
 use crate::history::past_events::Past;
 use crate::msg::{FieldName, NodeField};

@@ -3,9 +3,9 @@
 mod find_event;
 mod last_change;
 
-use mini_raft_core::raft::{Fact, NodeId, RoleName};
-use mini_raft_core::sim::{Event, EventKind, World};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Fact, NodeId, RoleName};
+use mini_raft_sim::cluster::{Event, EventKind, World};
 
 use self::find_event::find_event;
 use self::last_change::last_change;

@@ -1,7 +1,7 @@
 //! Saves the files that list every event of a run. They can have tens of megabytes, so each frame writes only a part.
 
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::trace::TraceWriter;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::trace::TraceWriter;
 
 use super::export::ShiViz;
 use super::file_name;

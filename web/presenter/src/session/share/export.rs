@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use mini_raft_core::raft::Fact;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Endpoint, Event, EventKind};
-use mini_raft_core::text::{escaped_json, steers};
+use mini_raft_protocol::Fact;
+use mini_raft_sim::cluster::{Endpoint, Event, EventKind};
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::text::{escaped_json, steers};
 
 use crate::text;
 
@@ -150,7 +150,7 @@ fn one_line(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::play::play;
+    use mini_raft_sim::scenario_runner::play;
 
     use super::*;
 

@@ -5,9 +5,9 @@ mod export;
 mod page_file;
 pub(super) mod rerun;
 
-use mini_raft_core::scenario::link::{TooLong, text_to_link, to_link};
-use mini_raft_core::scenario::{self, Scenario, limits};
 use mini_raft_course::{faq, sites};
+use mini_raft_sim::scenario::link::{TooLong, text_to_link, to_link};
+use mini_raft_sim::scenario::{self, Scenario, limits};
 
 pub use self::event_files::{EventFiles, FilePart};
 use self::export::{rust_test, slug};

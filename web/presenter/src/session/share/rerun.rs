@@ -1,9 +1,9 @@
 //! Simulates a scenario again, event by event, so that the work can be spread over many frames.
 
-use mini_raft_core::run::Run;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::Event;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::Event;
+use mini_raft_sim::scenario::Scenario;
 
 /// Number of events that are written as text between two checks of the frame's time budget.
 pub(in crate::session) const EVENTS_AT_ONCE: usize = 128;

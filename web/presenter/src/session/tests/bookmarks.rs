@@ -1,11 +1,11 @@
 //! A session that is restored from a bookmark goes on like the one that was saved.
 
-use mini_raft_core::judge::Standing;
-use mini_raft_core::kv::Op;
-use mini_raft_core::rng::Rng;
-use mini_raft_core::scenario::library;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::LessonForm;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::judge::Standing;
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::scenario::library;
 use mini_raft_sweep::short_or_full;
 
 use super::recordings::recording;

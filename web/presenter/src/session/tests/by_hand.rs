@@ -1,11 +1,11 @@
 //! Tests of runs by hand: their moves, Undo, links and the figures of the library.
 
-use mini_raft_core::raft::{EntryId, Index};
-use mini_raft_core::sim::Machine;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::moves::Move;
 use mini_raft_course::what_if::risk::{Risk, risk};
+use mini_raft_protocol::{EntryId, Index};
+use mini_raft_sim::cluster::Machine;
 use mini_raft_sim::servers::log_of;
 
 use super::*;

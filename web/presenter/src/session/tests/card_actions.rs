@@ -1,9 +1,9 @@
 //! A student does the steps of every card in the picture, with only the controls that the page shows.
 
-use mini_raft_core::raft::{EntryId, Index, RoleName};
-use mini_raft_core::sim::{Endpoint, Machine, Target, World};
 use mini_raft_course::attempt::{Action, Attempt, cuts};
 use mini_raft_course::parts::Part;
+use mini_raft_protocol::{EntryId, Index, RoleName};
+use mini_raft_sim::cluster::{Endpoint, Machine, Target, World};
 use mini_raft_sim::scenario;
 use mini_raft_sim::servers::{log_of, running};
 

@@ -1,7 +1,7 @@
 //! Tests of the keys that follow causes and effects.
 
-use mini_raft_core::sim::EventKind;
 use mini_raft_course::parts::Parts;
+use mini_raft_sim::cluster::EventKind;
 
 use super::*;
 use crate::history::causes::{RootCause, chain};

@@ -1,6 +1,6 @@
 //! What the page shows of counterexamples, tested without a browser.
 
-use mini_raft_core::raft::Rule;
+use mini_raft_protocol::Rule;
 
 use super::*;
 use crate::msg::{ClusterMsg, CounterexampleMsg, LibraryMsg, Msg, PlaybackMsg, ShareMsg};

@@ -1,14 +1,13 @@
 //! What a student does with lessons, tested without a browser.
 
-use mini_raft_core::judge::Standing;
-use mini_raft_core::lesson::Lesson;
-use mini_raft_core::lesson::{Decision, Mark};
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Action;
 use mini_raft_course::authoring::{LessonForm, Suggestion, Suggestions};
 use mini_raft_course::decision::Harm;
+use mini_raft_course::lesson::{Decision, Lesson, Mark};
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_course::progress::Series;
+use mini_raft_sim::judge::Standing;
 
 use super::*;
 use crate::msg::{ClusterMsg, CourseMsg, LibraryMsg, Msg, PlaybackMsg, Selection, Unit};

@@ -1,9 +1,9 @@
 //! The course follows the page's language, and what it stores does not.
 
-use mini_raft_core::lesson::{Lesson, library};
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::authoring::LessonForm;
+use mini_raft_course::lesson::{Lesson, library};
 use serde_json::{Map, json};
 
 use super::session;

@@ -1,8 +1,8 @@
 //! Traces and ShiViz logs are saved, and traces are opened, a little in each frame.
 
-use mini_raft_core::play::play;
-use mini_raft_core::scenario::limits::TEXT_BYTES;
-use mini_raft_core::trace::TraceWriter;
+use mini_raft_sim::scenario::limits::TEXT_BYTES;
+use mini_raft_sim::scenario_runner::play;
+use mini_raft_sim::trace::TraceWriter;
 
 use super::recordings::open;
 use super::*;

@@ -1,9 +1,9 @@
 //! The experiments of Play, done by careful and by clumsy visitors.
 
-use mini_raft_core::raft::{EntryId, Fact, Log, RoleName};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::{Client, Command, EventKind, Machine, World};
 use mini_raft_course::experiments::{CLIENTS, Experiment};
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{EntryId, Fact, Log, RoleName};
+use mini_raft_sim::cluster::{Client, Command, EventKind, Machine, World};
 use mini_raft_sim::servers::{are_connected, has_broken_link, reaches_majority};
 use mini_raft_sweep::{is_sample, sampled, short_or_full};
 

@@ -1,8 +1,8 @@
 //! Explanations agree with the core in runs that no lesson plays.
 
-use mini_raft_core::raft::{Body, Fact};
-use mini_raft_core::sim::{EventKind, NetworkPayload};
 use mini_raft_course::parts::Parts;
+use mini_raft_protocol::{Body, Fact};
+use mini_raft_sim::cluster::{EventKind, NetworkPayload};
 use mini_raft_sim::servers::running;
 
 use super::*;

@@ -1,6 +1,6 @@
 //! When a fault hits the visitor's write, the captions of Play tell what becomes of it.
 
-use mini_raft_core::sim::NetworkPayload;
+use mini_raft_sim::cluster::NetworkPayload;
 
 use super::experiments::caption;
 use super::reader::{Reader, copies, is_answered};

@@ -1,12 +1,12 @@
 //! Tests that saved runs can be reproduced, and that files and links are opened, or refused with a reason.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::play::play;
-use mini_raft_core::rng::Rng;
-use mini_raft_core::scenario::limits;
-use mini_raft_core::scenario::link::to_link;
-use mini_raft_core::sim::{Event, EventKind};
-use mini_raft_core::trace::TraceWriter;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::cluster::{Event, EventKind};
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::scenario::limits;
+use mini_raft_sim::scenario::link::to_link;
+use mini_raft_sim::scenario_runner::play;
+use mini_raft_sim::trace::TraceWriter;
 
 use super::*;
 use crate::msg::{BranchMsg, ClusterMsg, FileFormat, LibraryMsg, Msg, NetworkUpdate, PlaybackMsg, ShareMsg};

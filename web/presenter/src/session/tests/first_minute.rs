@@ -1,6 +1,6 @@
 //! The first minute of Play. Seconds are the visitor's real time, counted in frames.
 
-use mini_raft_core::scenario::link::to_link;
+use mini_raft_sim::scenario::link::to_link;
 use serde_json::json;
 
 use super::*;

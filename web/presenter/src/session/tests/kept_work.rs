@@ -1,7 +1,7 @@
 //! Links, lessons and a start with other settings keep what is on the screen.
 
-use mini_raft_core::lesson::Lesson;
 use mini_raft_course::authoring::LessonForm;
+use mini_raft_course::lesson::Lesson;
 
 use super::bookmarks::reloaded;
 use super::experiments::act;

@@ -1,6 +1,6 @@
 //! Tests that playback pauses once at each key moment, as long as the moment applies to the run.
 
-use mini_raft_core::scenario::Scenario;
+use mini_raft_sim::scenario::Scenario;
 
 use super::*;
 use crate::msg::{BranchMsg, ClusterMsg, FileFormat, LibraryMsg, PlaybackMsg, ShareMsg};

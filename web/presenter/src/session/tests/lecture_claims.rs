@@ -1,8 +1,8 @@
 //! What a lecture shows predicts what happens, and its counts and names match the run.
 
-use mini_raft_core::raft::Index;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::moves::{Move, Refusal};
+use mini_raft_protocol::Index;
 
 use super::by_hand::{after, caption, make, opened};
 use super::lectures::{append, choose, deliver, deliver_all, marks, send, signs, waiting};

@@ -1,10 +1,10 @@
 //! A task that a teacher has recorded message by message can ask for a commit, and forbid big moves.
 
-use mini_raft_core::lesson::Lesson;
-use mini_raft_core::raft::Index;
 use mini_raft_course::authoring::LessonForm;
+use mini_raft_course::lesson::Lesson;
 use mini_raft_course::moves::by_hand::START_TITLE;
 use mini_raft_course::moves::{Move, SmallMove};
+use mini_raft_protocol::Index;
 
 use super::by_hand::{after, at_task_of, is_solved, make};
 use super::lectures::{append, choose, deliver, deliver_all, send, waiting};

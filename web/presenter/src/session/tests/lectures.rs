@@ -1,9 +1,9 @@
 //! Lectures that go message by message, given with what the page offers: menus, waiting messages and buttons.
 
-use mini_raft_core::raft::RoleName;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::moves::by_hand::{GAP, next_rest};
 use mini_raft_course::moves::{Move, SmallMove};
+use mini_raft_protocol::RoleName;
 use mini_raft_sim::servers::log_of;
 
 use super::by_hand::{TO_C, after, at_c, caption, logs, make, opened, wait};
@@ -207,7 +207,7 @@ fn an_append_counts_once_although_its_client_asks_two_leaders() {
     assert_eq!(signs(&session), "✓");
     deliver_all(&mut session);
     let read = session.world().clients().next().and_then(|it| it.last()).map(|it| it.result.clone());
-    assert_eq!(read, Some(Ok(mini_raft_core::kv::Outcome::Value(Some("a".into())))));
+    assert_eq!(read, Some(Ok(mini_raft_sim::kv::Outcome::Value(Some("a".into())))));
 }
 
 pub(super) fn send(session: &mut PageSession, op: Op, to: Option<u32>) -> String {
@@ -386,7 +386,7 @@ fn no_client_gives_up_however_many_moves_are_made() {
     // While timers run, each copy waits for a heartbeat. So many would take longer than a client waits.
     for index in 3..230 {
         make(Move::Append { leader: NodeId(1), op: None });
-        make(Move::Copy { to: NodeId(2), up_to: mini_raft_core::raft::Index(index) });
+        make(Move::Copy { to: NodeId(2), up_to: mini_raft_protocol::Index(index) });
     }
     assert!(run.next_at().is_none() && run.world().clients().next().is_some_and(|it| it.last().is_none()));
 }
@@ -424,7 +424,8 @@ fn typed_commands_are_kept_or_the_dialog_says_why_not() {
 
     let text = "S1: 1:x=3 1:y=1 2:z=7 2:w=5\nS2: 1:x=3 1:y=1\nS3: 1:x=3";
     let history = scenario(text, Start::Empty).expect(text);
-    let mut run = mini_raft_core::run::Run::new(history.setup.clone(), history.moments(), &mut Vec::new());
+    let mut run =
+        mini_raft_sim::checked_run::Run::new(history.setup.clone(), history.moments(), &mut Vec::new());
     run.run_until(history.until, &mut Vec::new());
     let log = log_of(&run.world().machines()[0]);
     let played = Vec::from_iter(log.iter_from(log.first_index()).map(|entry| entry_words(&entry.payload)));

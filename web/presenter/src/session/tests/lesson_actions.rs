@@ -1,9 +1,9 @@
 //! In a lesson, the picture takes the student's answers, and actions that no card asks for.
 
-use mini_raft_core::lesson::{Mark, Question};
-use mini_raft_core::sim::Event;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::{Action, Attempt};
+use mini_raft_course::lesson::{Mark, Question};
+use mini_raft_sim::cluster::Event;
 
 use super::fake_browser::Tab;
 use super::*;

@@ -1,9 +1,9 @@
 //! The text of a lesson, its picture, its choices and its handout belong to one run, whatever the student does.
 
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::Event;
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::LessonForm;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::cluster::Event;
 
 use super::bookmarks::reloaded;
 use super::*;

@@ -1,6 +1,6 @@
 //! The story of a real cluster claims nothing that the page has not seen.
 
-use mini_raft_core::sim::Event;
+use mini_raft_sim::cluster::Event;
 
 use super::live::{connected, pass_second, watched};
 use super::live_cuts::{CUT_FROM_LEADER, WHOLE, report};

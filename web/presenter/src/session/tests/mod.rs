@@ -61,14 +61,14 @@ mod views;
 mod visible_ends;
 mod visitor;
 
-use mini_raft_core::judge::Standing;
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Command, Status};
-use mini_raft_core::time::Micros;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::progress::LessonProgress;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Command, Status};
+use mini_raft_sim::judge::Standing;
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::scenario::Scenario;
 
 use super::player::SLICE;
 use super::*;

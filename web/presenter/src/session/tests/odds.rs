@@ -1,6 +1,6 @@
 //! Tests that an opened future is the one that the worker has simulated.
 
-use mini_raft_core::raft::Index;
+use mini_raft_protocol::Index;
 
 use super::explanations::{OLD_LEADER, played};
 use super::*;

@@ -1,7 +1,7 @@
 //! In a free run, only the caption tells the news. It can be read, and it agrees with the picture.
 
-use mini_raft_core::raft::Body;
-use mini_raft_core::sim::NetworkPayload;
+use mini_raft_protocol::Body;
+use mini_raft_sim::cluster::NetworkPayload;
 
 use super::experiments::{act, caption, note_text};
 use super::first_minute::after;

@@ -6,17 +6,17 @@ mod free_runs;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
-use mini_raft_core::raft::{AppendEntries, AppendOutcome, Body, EntryId, Index, Message, RoleName};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::event::MessageKind;
-use mini_raft_core::sim::{
-    DropReason, Endpoint, Event, EventKind, Flight, Machine, NetworkPayload, Target, World,
-};
 use mini_raft_course::decision::Delivery;
 use mini_raft_course::moves::by_hand::{GAP, next_rest};
 use mini_raft_course::moves::made::Made;
 use mini_raft_course::moves::{Move, Refusal, SmallMove};
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{AppendEntries, AppendOutcome, Body, EntryId, Index, Message, RoleName};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::event::MessageKind;
+use mini_raft_sim::cluster::{
+    DropReason, Endpoint, Event, EventKind, Flight, Machine, NetworkPayload, Target, World,
+};
 use mini_raft_sim::servers::log_of;
 use mini_raft_sweep::short_or_full;
 

@@ -2,7 +2,7 @@
 //!
 //! `cargo test -p mini-raft-presenter readable_captions -- --nocapture` prints the shares and the times.
 
-use mini_raft_core::rng::Rng;
+use mini_raft_protocol::rng::Rng;
 use mini_raft_sim::servers::has_broken_link;
 
 use super::first_minute::after;

@@ -1,7 +1,7 @@
 //! Tests that recordings and traces are opened.
 
-use mini_raft_core::sim::EventKind;
 use mini_raft_course::parts::Parts;
+use mini_raft_sim::cluster::EventKind;
 
 use super::fake_browser::Tab;
 use super::*;

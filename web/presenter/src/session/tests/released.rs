@@ -1,11 +1,11 @@
 //! The links, lessons and progress that released versions wrote open whole. `tests/e2e/released.test.mjs` opens a
 //! browser's storage.
 
-use mini_raft_core::judge::Standing;
-use mini_raft_core::lesson::Lesson;
-use mini_raft_core::scenario::{Scenario, builtin};
-use mini_raft_core::time::Micros;
+use mini_raft_course::lesson::Lesson;
 use mini_raft_course::parts::{Part, Parts};
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::judge::Standing;
+use mini_raft_sim::scenario::{Scenario, builtin};
 use serde_json::{Value, json};
 
 use super::*;

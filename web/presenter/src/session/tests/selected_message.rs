@@ -1,8 +1,8 @@
 //! A message says what it carries and, once it is selected, what it will do.
 
-use mini_raft_core::raft::{Body, Message};
-use mini_raft_core::sim::NetworkPayload;
 use mini_raft_course::parts::Parts;
+use mini_raft_protocol::{Body, Message};
+use mini_raft_sim::cluster::NetworkPayload;
 
 use super::*;
 use crate::msg::{MessageLogMsg, Selection};

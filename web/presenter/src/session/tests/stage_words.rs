@@ -1,8 +1,8 @@
 //! The stage and the lecture by hand in another language.
 
-use mini_raft_core::kv::ClientId;
-use mini_raft_core::scenario::builtin;
-use mini_raft_core::sim::{Endpoint, EventKind};
+use mini_raft_sim::cluster::{Endpoint, EventKind};
+use mini_raft_sim::kv::ClientId;
+use mini_raft_sim::scenario::builtin;
 use serde_json::json;
 
 use crate::i18n::{Catalogue, set_catalogue};

@@ -1,8 +1,8 @@
 //! A teacher makes lessons of the paper's figures, and a student answers them in another browser.
 
-use mini_raft_core::lesson::{Lesson, Question};
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::LessonForm;
+use mini_raft_course::lesson::{Lesson, Question};
 use mini_raft_course::parts::Part;
 use mini_raft_course::what_if::repair::Back;
 

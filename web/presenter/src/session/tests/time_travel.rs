@@ -1,6 +1,6 @@
 //! Tests of a user who goes back in time, acts there, returns, and undoes actions.
 
-use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_sim::cluster::{Event, EventKind};
 
 use super::*;
 use crate::history::event_filter::is_listed;
@@ -165,7 +165,7 @@ fn what_was_done_is_undone_and_done_again() {
 #[test]
 fn the_summary_stays_true_after_jumps_and_commands() {
     for seed in 0..6 {
-        let mut rng = mini_raft_core::rng::Rng::new(seed);
+        let mut rng = mini_raft_protocol::rng::Rng::new(seed);
         let mut session = played(2_000);
         for turn in 0..40 {
             let node = rng.below(5) as u32;

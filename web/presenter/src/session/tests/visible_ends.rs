@@ -1,6 +1,6 @@
 //! What a visitor does in Play or in the laboratory has an end that the page shows and tells.
 
-use mini_raft_core::sim::NetworkPayload;
+use mini_raft_sim::cluster::NetworkPayload;
 
 use super::experiments::caption;
 use super::first_minute::after;

@@ -1,7 +1,7 @@
 //! The visitor is one person: their writes keep their order, and the page accounts for each.
 
-use mini_raft_core::rng::Rng;
 use mini_raft_course::parts::Parts;
+use mini_raft_protocol::rng::Rng;
 use mini_raft_sim::servers::log_of;
 
 use super::bookmarks::reloaded;

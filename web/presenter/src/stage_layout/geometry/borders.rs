@@ -4,7 +4,7 @@
 //! A border is a wall, which no link within a group may cross. On a crowded ring, such a link can pass behind a node of
 //! another group. The groups then have their areas, but no line between them.
 
-use mini_raft_core::raft::NodeId;
+use mini_raft_protocol::NodeId;
 
 use super::Geometry;
 use super::lanes::ARROW_OFFSET;

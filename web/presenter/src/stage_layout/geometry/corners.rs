@@ -2,8 +2,8 @@
 
 use std::cmp::Reverse;
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::{Client, World};
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::{Client, World};
 
 use super::{Geometry, MIDDLE_TOLERANCE};
 use crate::analysis::requests::is_left_over;

@@ -3,7 +3,7 @@
 //! Every link has a place for its cross, whether it is cut or not, so a cross stays where it is when another link is
 //! cut.
 
-use mini_raft_core::raft::NodeId;
+use mini_raft_protocol::NodeId;
 
 use super::lanes::{ARROW_OFFSET, HALFWAY};
 use super::{Geometry, RouteEnd};

@@ -1,7 +1,7 @@
 //! The sites of a lesson or a question. They have areas like the sides of a partition, but they move no server.
 
-use mini_raft_core::raft::NodeId;
 use mini_raft_course::sites::Site;
+use mini_raft_protocol::NodeId;
 
 use super::Geometry;
 use super::borders::Row;

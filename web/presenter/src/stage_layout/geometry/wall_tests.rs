@@ -3,8 +3,8 @@
 //!
 //! The judge in this file measures what is drawn with its own arithmetic, and with the sizes of the style sheets.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::rng::Rng;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::rng::Rng;
 use mini_raft_sweep::short_or_full;
 
 use super::{Geometry, RouteEnd};

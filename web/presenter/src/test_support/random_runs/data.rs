@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use mini_raft_core::kv::KvMachine;
-use mini_raft_core::raft::{Index, NodeId, Payload};
-use mini_raft_core::sim::EventKind;
-use mini_raft_core::sim::event::SnapshotOrigin;
+use mini_raft_protocol::{Index, NodeId, Payload};
+use mini_raft_sim::cluster::EventKind;
+use mini_raft_sim::cluster::event::SnapshotOrigin;
+use mini_raft_sim::kv::KvMachine;
 
 use super::witness::Witness;
 

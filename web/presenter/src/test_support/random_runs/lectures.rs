@@ -1,10 +1,10 @@
 //! Random lectures by hand.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{Index, NodeId};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::sim::{Command, World};
 use mini_raft_course::moves::{Move, SmallMove};
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{Index, NodeId};
+use mini_raft_sim::cluster::{Command, World};
+use mini_raft_sim::kv::Op;
 use mini_raft_sim::servers::{configuration_of, log_of};
 
 use crate::msg::{ByHandMsg, ClusterMsg, MemberChange, Msg, PlaybackMsg};

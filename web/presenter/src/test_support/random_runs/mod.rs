@@ -11,12 +11,12 @@ pub(crate) mod witness;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{NodeId, Term};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::{Initial, Status};
-use mini_raft_core::swarm;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::{NodeId, Term};
+use mini_raft_sim::cluster::{Initial, Status};
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::swarm;
 use mini_raft_sweep::{is_sample, sampled};
 
 use self::witness::Witness;

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::{Body, Fact, NodeId, Term};
-use mini_raft_core::sim::{EventKind, NetworkPayload};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{Body, Fact, NodeId, Term};
+use mini_raft_sim::cluster::{EventKind, NetworkPayload};
+use mini_raft_sim::kv::Op;
 
 use super::witness::Witness;
 

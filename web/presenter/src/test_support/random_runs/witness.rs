@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use mini_raft_core::raft::{
+use mini_raft_protocol::{
     Body, Configuration, Entry, EntryId, Fact, Index, NodeId, Payload, RoleName, RoleReason, Term,
 };
-use mini_raft_core::sim::{Command, Event, EventKind, NetworkPayload, NetworkSetup, Setup, Target};
+use mini_raft_sim::cluster::{Command, Event, EventKind, NetworkPayload, NetworkSetup, Setup, Target};
 
 use crate::analysis::election::SlowNetwork;
 use crate::session::PageSession;

@@ -1,6 +1,6 @@
 //! The lines of an AppendEntries.
 
-use mini_raft_core::raft::{EntryId, Index};
+use mini_raft_protocol::{EntryId, Index};
 
 use super::{Ends, Words};
 use crate::analysis::checked::{AppendCheck, LogChange, Sign};

@@ -1,6 +1,6 @@
 //! The lines of the reply to an AppendEntries.
 
-use mini_raft_core::raft::{EntryId, Index};
+use mini_raft_protocol::{EntryId, Index};
 
 use super::{Ends, Words, confirmations, present_role, share};
 use crate::analysis::checked::{Acknowledgement, CommitCheck, Hint, Sign, Standing};

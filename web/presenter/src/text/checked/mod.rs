@@ -9,7 +9,7 @@ mod pre_vote;
 mod requests;
 mod vote;
 
-use mini_raft_core::raft::RoleName;
+use mini_raft_protocol::RoleName;
 
 use super::{labels, role, sentences};
 use crate::analysis::checked::{Check, ReceiverChecks, Sign, Terms};

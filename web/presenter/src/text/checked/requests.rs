@@ -1,7 +1,7 @@
 //! The lines of the messages that serve clients.
 
-use mini_raft_core::raft::{Index, RoleName, Term};
-use mini_raft_core::sim::event::ClientAnswer;
+use mini_raft_protocol::{Index, RoleName, Term};
+use mini_raft_sim::cluster::event::ClientAnswer;
 
 use super::{Ends, Words, compared_terms, confirmations};
 use crate::analysis::checked::{RequestCheck, Sign, Terms};

@@ -1,6 +1,6 @@
 //! The lines of a RequestVote and of its reply.
 
-use mini_raft_core::raft::{EntryId, Index, RoleName, VoteRefusal};
+use mini_raft_protocol::{EntryId, Index, RoleName, VoteRefusal};
 
 use super::{Ends, Words, present_role, share};
 use crate::analysis::checked::{Ballot, Sign, VoteCheck};

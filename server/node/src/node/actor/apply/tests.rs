@@ -3,9 +3,11 @@
 use std::net::TcpListener;
 use std::path::Path;
 
-use mini_raft_protocol::message::{AppendEntriesReply, AppendOutcome, InstallSnapshot};
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Body, Config, EntryId, Input, Message, NodeId, Term, VoteReply};
+use mini_raft_protocol::{
+    AppendEntriesReply, AppendOutcome, Body, Config, EntryId, Input, InstallSnapshot, Message, NodeId, Term,
+    VoteReply,
+};
 use tokio::sync::{Semaphore, oneshot};
 
 use super::*;

@@ -5,7 +5,7 @@ mod observations;
 pub(crate) mod tests;
 mod words;
 
-use mini_raft_core::sim::{Event, EventKind};
+use mini_raft_sim::cluster::{Event, EventKind};
 
 use self::observations::add_observations;
 use self::words::{Words, completed, words};

@@ -1,8 +1,8 @@
 //! The lines about what the page has not seen of a real cluster, or has seen late.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::Status;
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::NodeId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::Status;
 
 use super::{Mark, StoryLine, StoryView};
 use crate::graphics::term_colour::hue;

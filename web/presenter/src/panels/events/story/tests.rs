@@ -1,6 +1,6 @@
 //! Tests of what the story says, and of the part of it that is listed.
 
-use mini_raft_core::scenario::Scenario;
+use mini_raft_sim::scenario::Scenario;
 
 use super::*;
 use crate::i18n::{Catalogue, set_catalogue, set_english_parts};
@@ -279,7 +279,7 @@ fn a_lost_write_is_told_whether_entries_or_a_snapshot_replace_it() {
         let mut session = opened(DEFAULT_RUN);
         session.update(ClusterMsg::Isolate(3));
         let index = session.world().leading().expect("node-3 still leads").log().last().index.next();
-        let op = mini_raft_core::kv::Op::Set { key: "city".into(), value: "Rome".into() };
+        let op = mini_raft_sim::kv::Op::Set { key: "city".into(), value: "Rome".into() };
         session.update(ClusterMsg::Request { op, to: Some(3), once: true });
         run_to(&mut session, 3_000);
         if takes_snapshot {

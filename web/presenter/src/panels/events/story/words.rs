@@ -1,9 +1,9 @@
 //! The words of the story. A line says what happens, and a note below it says why, or what came of it.
 
-use mini_raft_core::raft::{Configuration, Fact, Index, NodeId, RoleReason, Term};
-use mini_raft_core::sim::command::LinkTargets;
-use mini_raft_core::sim::event::ClientError;
-use mini_raft_core::sim::{Command, Event, EventKind, Target};
+use mini_raft_protocol::{Configuration, Fact, Index, NodeId, RoleReason, Term};
+use mini_raft_sim::cluster::command::LinkTargets;
+use mini_raft_sim::cluster::event::ClientError;
+use mini_raft_sim::cluster::{Command, Event, EventKind, Target};
 
 use crate::analysis::story::{Happening, Line};
 use crate::history::lost_entries::Loss;

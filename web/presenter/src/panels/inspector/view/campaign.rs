@@ -1,7 +1,7 @@
 //! Words the analysis of elections: the votes of a candidate, and why a node did not win.
 
-use mini_raft_core::raft::{Clause, NodeId, RoleReason, VoteRefusal};
-use mini_raft_core::sim::DropReason;
+use mini_raft_protocol::{Clause, NodeId, RoleReason, VoteRefusal};
+use mini_raft_sim::cluster::DropReason;
 
 use super::{Why, moment};
 use crate::analysis::campaign::{Campaign, Reply, Round};
@@ -128,9 +128,9 @@ pub(super) fn election_rule() -> Clause {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::Term;
-    use mini_raft_core::sim::{Event, EventKind};
-    use mini_raft_core::time::Micros;
+    use mini_raft_protocol::Term;
+    use mini_raft_protocol::time::Micros;
+    use mini_raft_sim::cluster::{Event, EventKind};
 
     use super::*;
 

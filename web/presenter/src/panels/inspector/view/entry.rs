@@ -1,9 +1,9 @@
 //! The inspector of a log entry: its command, the nodes that hold it, and why it is committed or not.
 
-use mini_raft_core::kv::KvCommand;
-use mini_raft_core::raft::{Clause, Entry, EntryId, Fact, Index, Node, NodeId, Payload, Switchable, Term};
-use mini_raft_core::sim::World;
 use mini_raft_course::what_if::safety::{is_durability_guaranteed, log_guarantees_hold};
+use mini_raft_protocol::{Clause, Entry, EntryId, Fact, Index, Node, NodeId, Payload, Switchable, Term};
+use mini_raft_sim::cluster::World;
+use mini_raft_sim::kv::KvCommand;
 use mini_raft_sim::servers::log_of;
 
 use super::{FieldView, InspectorView, Section, Why, what_if};
@@ -312,7 +312,7 @@ fn compaction_rule() -> Clause {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::sim::{Command, Setup, Target};
+    use mini_raft_sim::cluster::{Command, Setup, Target};
 
     use super::*;
     use crate::msg::Selection;

@@ -1,7 +1,7 @@
 //! The inspector of an event: what happened, the rule behind it, its chain of causes, and its effects.
 
-use mini_raft_core::raft::{Body, Clause, Fact, Message, VoteRefusal};
-use mini_raft_core::sim::{Event, EventKind, NetworkPayload};
+use mini_raft_protocol::{Body, Clause, Fact, Message, VoteRefusal};
+use mini_raft_sim::cluster::{Event, EventKind, NetworkPayload};
 
 use super::message_fields::message_fields;
 use super::{ChainView, FieldView, InspectorView, Past, RelatedView, Relation, Section, Why};

@@ -1,7 +1,7 @@
 //! What the selected message will do, and what Play shows of it in place of the inspector.
 
-use mini_raft_core::sim::{DropReason, Endpoint, NetworkPayload, Status};
 use mini_raft_course::decision::Delivery;
+use mini_raft_sim::cluster::{DropReason, Endpoint, NetworkPayload, Status};
 
 use super::message_fields::main_fields;
 use crate::analysis::checked::ReceiverChecks;

@@ -1,7 +1,7 @@
 //! The inspector while there is no leader: the election that is under way, or the reasons why no node can win one.
 
-use mini_raft_core::raft::{Clause, Fact, VoteRefusal};
 use mini_raft_course::what_if::ballot::Ballot;
+use mini_raft_protocol::{Clause, Fact, VoteRefusal};
 
 use super::{InspectorView, Why, campaign};
 use crate::analysis::Analysis;

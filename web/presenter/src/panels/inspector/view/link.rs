@@ -1,7 +1,7 @@
 //! The inspector of one direction of a link.
 
-use mini_raft_core::raft::NodeId;
-use mini_raft_core::sim::{Endpoint, World};
+use mini_raft_protocol::NodeId;
+use mini_raft_sim::cluster::{Endpoint, World};
 
 use super::{FieldView, InspectorView, LinkSettings, LinkValues, Section};
 use crate::cluster_view::run_source::RunSource;

@@ -1,7 +1,7 @@
 //! The inspector of a message: what it says, why it was sent, and all its fields.
 
-use mini_raft_core::raft::{Fact, Term};
-use mini_raft_core::sim::{Event, EventKind, Flight, NetworkPayload, World};
+use mini_raft_protocol::{Fact, Term};
+use mini_raft_sim::cluster::{Event, EventKind, Flight, NetworkPayload, World};
 
 use super::message_fields::message_fields;
 use super::{FieldView, Forecast, InspectorView, Past, Section, Why};

@@ -1,12 +1,12 @@
 //! The fields of messages, with the names of the Raft paper.
 
-use mini_raft_core::kv::Outcome;
-use mini_raft_core::raft::{
+use mini_raft_protocol::{
     AppendEntries, AppendEntriesReply, AppendOutcome, Body, Entry, InstallSnapshot, InstallSnapshotReply,
     Message, ReadIndex, ReadIndexReply, RequestVote, VoteReply,
 };
-use mini_raft_core::sim::NetworkPayload;
-use mini_raft_core::sim::event::ClientAnswer;
+use mini_raft_sim::cluster::NetworkPayload;
+use mini_raft_sim::cluster::event::ClientAnswer;
+use mini_raft_sim::kv::Outcome;
 
 use crate::text::{labels, op, or_none, outcome, payload_label, plural};
 use crate::tr;
@@ -155,7 +155,7 @@ fn peer_fields(message: &Message) -> Vec<(&'static str, String)> {
 
 #[cfg(test)]
 mod tests {
-    use mini_raft_core::raft::{EntryId, Index, NodeId, Payload, Term};
+    use mini_raft_protocol::{EntryId, Index, NodeId, Payload, Term};
 
     use super::*;
 

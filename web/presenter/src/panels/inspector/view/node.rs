@@ -1,10 +1,10 @@
 //! The inspector of a node: why it is in its state, the fields of Figure 2, and whatever is unusual about it.
 
-use mini_raft_core::raft::{
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{
     Clause, Fact, HardState, Log, Node, NodeId, ProgressState, RoleName, Switchable, Term, VoteRefusal,
 };
-use mini_raft_core::sim::{Event, EventKind, Machine, Status, World};
-use mini_raft_core::time::Micros;
+use mini_raft_sim::cluster::{Event, EventKind, Machine, Status, World};
 
 use super::{
     FieldView, InspectorView, Past, PeerRow, Section, Why, campaign, entry, event, moment, plain, what_if,

@@ -1,7 +1,7 @@
 //! Short explanations for lessons, without times and without the names of fields.
 
-use mini_raft_core::raft::{Index, NodeId, RoleName};
-use mini_raft_core::sim::{Status, World};
+use mini_raft_protocol::{Index, NodeId, RoleName};
+use mini_raft_sim::cluster::{Status, World};
 use mini_raft_sim::servers::log_of;
 
 use super::{Why, entry};

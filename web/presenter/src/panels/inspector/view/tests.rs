@@ -3,8 +3,8 @@
 mod elections;
 mod leaderless;
 
-use mini_raft_core::sim::{Command, EventKind, Target};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Command, EventKind, Target};
 
 use super::*;
 use crate::cluster_view::run_source::RunSource;
@@ -90,7 +90,7 @@ fn where_nothing_is_selected_the_leader_is_shown() {
     let view = inspect(&sample, Selection::Nothing);
     assert_eq!(view.subject, Subject::Leader(leader.0));
     assert_eq!(title(sample.world(), Selection::Nothing), leader.to_string());
-    let start = TestRun::new(mini_raft_core::sim::Setup::default());
+    let start = TestRun::new(mini_raft_sim::cluster::Setup::default());
     assert_eq!(title(start.world(), Selection::Nothing), "No leader");
 }
 
@@ -167,7 +167,7 @@ fn a_crashed_node_says_what_it_lost_and_what_it_keeps() {
 
 #[test]
 fn a_candidate_says_whose_votes_it_has() {
-    let mut sample = TestRun::new(mini_raft_core::sim::Setup::default());
+    let mut sample = TestRun::new(mini_raft_sim::cluster::Setup::default());
     let stands = |world: &World| {
         let mut nodes = world.machines().iter().filter_map(|machine| machine.node());
         nodes.find(|node| node.votes_granted().count() > 0 && node.leader().is_none()).map(|node| node.id())
@@ -190,7 +190,7 @@ fn a_candidate_says_whose_votes_it_has() {
 fn a_message_is_described_in_flight_and_afterwards() {
     let (mut sample, leader) = TestRun::with_leader();
     sample.set("city", "Oslo");
-    let is_append = |flight: &&mini_raft_core::sim::Flight| {
+    let is_append = |flight: &&mini_raft_sim::cluster::Flight| {
         text::message_name(&flight.payload) == "AppendEntries with 1 entry"
     };
     sample.run_until(|world| world.flights().any(|flight| is_append(&flight)));
@@ -255,8 +255,8 @@ fn an_event_says_its_rule_its_cause_and_what_it_led_to() {
         .events
         .iter()
         .find(|event| {
-            matches!(&event.kind, EventKind::Fact(mini_raft_core::raft::Fact::RoleChanged { to, .. })
-                if *to == mini_raft_core::raft::RoleName::Leader)
+            matches!(&event.kind, EventKind::Fact(mini_raft_protocol::Fact::RoleChanged { to, .. })
+                if *to == mini_raft_protocol::RoleName::Leader)
         })
         .expect("a leader was elected");
     let view = inspect(&sample, Selection::Event(elected.seq));
@@ -310,7 +310,7 @@ fn a_lost_election_says_who_was_not_reached() {
 /// A candidate's log is outdated: the answer names each voter that is ahead.
 #[test]
 fn a_candidate_that_is_behind_is_told_so_by_each_voter() {
-    let mut setup = mini_raft_core::sim::Setup::default();
+    let mut setup = mini_raft_sim::cluster::Setup::default();
     setup.config.pre_vote = false;
     setup.config.check_quorum = false;
     let mut sample = TestRun::new(setup);
@@ -427,7 +427,7 @@ fn a_run_by_hand_predicts_no_timeout() {
 /// Returns the session of Figure 8 at this moment, with nothing selected.
 fn figure_8_at(millis: u64) -> PageSession {
     let mut session = PageSession::new(1.0);
-    let is_it = |play: &mini_raft_core::scenario::Scenario| play.name == "Figure 8: a majority is not enough";
+    let is_it = |play: &mini_raft_sim::scenario::Scenario| play.name == "Figure 8: a majority is not enough";
     let position = session.library.scenarios().iter().position(is_it).expect("it is in the library");
     session.update(LibraryMsg::Load(position));
     session.update(PlaybackMsg::RunTo { at_us: millis * 1_000 });
@@ -476,8 +476,8 @@ fn an_answer_is_said_to_be_on_its_way_only_while_it_is_in_flight() {
         if committed.is_some_and(|node| node.commit_index() == Index(2)) {
             break;
         }
-        let replies = |flight: &mini_raft_core::sim::Flight| {
-            flight.to == mini_raft_core::sim::Endpoint::Node(leader)
+        let replies = |flight: &mini_raft_sim::cluster::Flight| {
+            flight.to == mini_raft_sim::cluster::Endpoint::Node(leader)
                 && text::message_name(&flight.payload).contains("accepted")
         };
         if text(&sample).contains("the answer is on its way") {

@@ -1,11 +1,11 @@
 //! Questions about possible events: whether a node could win an election, what it would lose in a crash, and whether an
 //! entry can still be lost.
 
-use mini_raft_core::raft::{Clause, EntryId, NodeId};
-use mini_raft_core::sim::{Machine, World};
 use mini_raft_course::what_if::ballot::ballot;
 use mini_raft_course::what_if::risk::Risk;
 use mini_raft_course::what_if::safety::{log_guarantees_hold, ruled_out_by};
+use mini_raft_protocol::{Clause, EntryId, NodeId};
+use mini_raft_sim::cluster::{Machine, World};
 
 use super::Why;
 use super::entry::{STAYS, why_no_guarantee};

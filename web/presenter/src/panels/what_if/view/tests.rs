@@ -1,13 +1,13 @@
 //! Tests of possible elections and crashes in real worlds.
 
-use mini_raft_core::raft::{EntryId, Index, NodeId, RoleName, Term, VoteRefusal};
-use mini_raft_core::rng::Rng;
-use mini_raft_core::run::Run;
-use mini_raft_core::sim::command::MessageFilter;
-use mini_raft_core::sim::{Command, Setup, Target};
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::Timeline;
 use mini_raft_course::what_if::ballot::{Ballot, LikelyVote};
+use mini_raft_protocol::rng::Rng;
+use mini_raft_protocol::time::Micros;
+use mini_raft_protocol::{EntryId, Index, NodeId, RoleName, Term, VoteRefusal};
+use mini_raft_sim::checked_run::Run;
+use mini_raft_sim::cluster::command::MessageFilter;
+use mini_raft_sim::cluster::{Command, Setup, Target};
+use mini_raft_sim::timeline::Timeline;
 
 use super::*;
 use crate::analysis::crash::CrashLoss;
@@ -88,7 +88,7 @@ fn a_node_that_lost_its_disk_neither_stands_nor_votes() {
 /// In Figure 8 node-2 has voted in term 3 before node-0 asks for votes of that term.
 #[test]
 fn a_node_that_is_too_late_for_a_term_could_win_the_next() {
-    let figure_8 = mini_raft_core::scenario::library()
+    let figure_8 = mini_raft_sim::scenario::library()
         .iter()
         .find(|builtin| builtin.stem == "commit_figure8_old_term_not_counted");
     let play = figure_8.expect("it is in the library").scenario();
@@ -177,8 +177,8 @@ fn a_crash_loses_what_was_predicted() {
                 run.step(&mut events);
             }
             if rng.chance(0.2) && run.world().leader().is_some() {
-                let op = mini_raft_core::kv::Op::Set { key: "city".into(), value: "Oslo".into() };
-                let client = mini_raft_core::kv::ClientId::new("c1");
+                let op = mini_raft_sim::kv::Op::Set { key: "city".into(), value: "Oslo".into() };
+                let client = mini_raft_sim::kv::ClientId::new("c1");
                 let _ = run
                     .command(Command::Request { client, op, to: Target::Leader, once: false }, &mut events);
             }

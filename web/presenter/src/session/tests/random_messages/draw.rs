@@ -1,10 +1,10 @@
 //! Draws random messages of every kind.
 
-use mini_raft_core::kv::Op;
-use mini_raft_core::raft::Rule;
-use mini_raft_core::rng::Rng;
-use mini_raft_core::scenario::library;
 use mini_raft_course::faq;
+use mini_raft_protocol::Rule;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::scenario::library;
 
 use crate::msg::*;
 use crate::session::{PageSession, choices};

@@ -9,9 +9,9 @@ use std::fmt::Debug;
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use mini_raft_core::rng::Rng;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::parts::Parts;
+use mini_raft_protocol::rng::Rng;
 use mini_raft_sweep::{sampled, short_or_full};
 use serde_json::Value;
 
@@ -135,7 +135,7 @@ fn check_link(session: &mut PageSession) {
 fn check_lessons(session: &PageSession) {
     let run = session.run();
     let as_json = |(at, command): &(Micros, Command)| {
-        let step = mini_raft_core::scenario::Step { at: *at, command: command.clone() };
+        let step = mini_raft_sim::scenario::Step { at: *at, command: command.clone() };
         serde_json::to_value(step).expect("a step can be written")
     };
     let journal: Vec<Value> = run.timeline().journal().iter().map(as_json).collect();

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use mini_raft_core::sim::Command;
-use mini_raft_core::time::Micros;
-use mini_raft_core::timeline::BranchId;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::Command;
+use mini_raft_sim::timeline::BranchId;
 
 use crate::msg::{BranchMsg, Msg, OddsMsg};
 use crate::session::PageSession;

@@ -1,9 +1,9 @@
 //! The same reading of Figure 2 in runs that play by themselves, with batches, PreVote, CheckQuorum and leases.
 
-use mini_raft_core::kv::ClientId;
-use mini_raft_core::raft::{Fact, RequestVote, VoteReply};
-use mini_raft_core::scenario::Scenario;
-use mini_raft_core::sim::Setup;
+use mini_raft_protocol::{Fact, RequestVote, VoteReply};
+use mini_raft_sim::cluster::Setup;
+use mini_raft_sim::kv::ClientId;
+use mini_raft_sim::scenario::Scenario;
 use mini_raft_sweep::{is_sample, sampled};
 
 use super::*;

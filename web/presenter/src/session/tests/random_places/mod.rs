@@ -6,7 +6,7 @@
 mod model;
 mod steps;
 
-use mini_raft_core::rng::Rng;
+use mini_raft_protocol::rng::Rng;
 
 use self::model::{Entry, Key, Model, Run, Runs};
 use super::fake_browser::{FakeBrowser, Tab};

@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mini_raft_core::sim::{Command, Setup};
-use mini_raft_core::time::Micros;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Command, Setup};
 
 use crate::msg::PageView;
 use crate::session::PageSession;

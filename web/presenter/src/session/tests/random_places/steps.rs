@@ -1,6 +1,6 @@
 //! The visitor's steps. Each one acts on the page, and changes the model as the rule says.
 
-use mini_raft_core::sim::Setup;
+use mini_raft_sim::cluster::Setup;
 
 use super::*;
 use crate::msg::{BranchMsg, ByHandMsg, Unit};

@@ -1,7 +1,7 @@
 //! Tests that the inspector says only true things about leaders and votes.
 
-use mini_raft_core::raft::{Fact, RoleName};
-use mini_raft_core::sim::{Event, Setup};
+use mini_raft_protocol::{Fact, RoleName};
+use mini_raft_sim::cluster::{Event, Setup};
 
 use super::*;
 use crate::history::causes::is_user_action;

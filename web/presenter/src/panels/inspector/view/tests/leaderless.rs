@@ -1,13 +1,13 @@
 //! Tests of the inspector while there is no leader.
 
-use mini_raft_core::raft::RoleName;
+use mini_raft_protocol::RoleName;
 
 use super::*;
 use crate::analysis::election::candidates;
 
 #[test]
 fn without_a_leader_the_real_situation_is_described() {
-    let mut sample = TestRun::new(mini_raft_core::sim::Setup::default());
+    let mut sample = TestRun::new(mini_raft_sim::cluster::Setup::default());
     let start = inspect(&sample, Selection::Nothing);
     assert_eq!(start.heading, "Nobody leads at the moment");
     assert!(answer(&start).starts_with("No server asks for votes yet."), "{}", answer(&start));
