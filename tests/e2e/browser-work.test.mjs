@@ -44,7 +44,7 @@ pageTest("Hundreds of messages appear over several frames, without a layout for 
     await eventually(page, "all messages fly", (count) => document.querySelectorAll("[data-message]").length >= count, inFlight);
   });
   assertBetween(layouts, 1, 25, "layouts");
-  assertBetween(Math.max(...(await page.evaluate(() => window.added))), 1, 32, "elements were added in one frame");
+  assertBetween(Math.max(...(await page.evaluate(() => window.added))), 1, 20, "elements were added in one frame");
 });
 
 pageTest("A new element on the stage restyles neither the logs nor the links", FULL_LOGS, async ({ page }) => {

@@ -140,6 +140,9 @@ impl FrameScheduler {
         if due.contains(&Refresh::Text) {
             browser::catch_focus();
         }
+        if self.frame_loop.borrow().animation.is_left_empty() {
+            self.run.expect_large_change();
+        }
         self.run.refresh_after_frame(due);
         if next == NextFrame::Frame {
             self.request();

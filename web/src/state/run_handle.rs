@@ -113,7 +113,7 @@ impl RunHandle {
         self.trigger(pace).notify();
     }
 
-    /// Says that the next frame changes most of the page. Updating the views and laying them out then take a task each.
+    /// Says that the next update of the views changes most of the page. The update and the layout then take a task each.
     pub fn expect_large_change(self) {
         self.large_change.set_value(Some(self.id()));
     }

@@ -31,7 +31,7 @@ const ARROW_SIZE: f64 = 17.0;
 /// With more messages than this, building all their elements and sprites in one frame would freeze the page.
 const BUILT_AT_ONCE_MAX: usize = 100;
 /// The number of elements that a frame then builds, and the number of sprites. The others follow in the next frames.
-const BUILT_PER_FRAME: usize = 32;
+const BUILT_PER_FRAME: usize = 20;
 /// A frame number that no element has.
 const NO_FRAME: u64 = u64::MAX;
 
@@ -61,6 +61,7 @@ pub struct Animation {
     kept_clear: Vec<Rectangle>,
     /// Asks for another frame if this one has left messages out.
     dispatcher: Dispatcher,
+    is_left_empty: bool,
 }
 
 /// Returns how the servers move when the layout gives them new places. They wait while the mouse points at something
@@ -93,7 +94,9 @@ impl Animation {
 
     /// Shows everything at its present position.
     pub fn show(&mut self, session: &PageSession) {
-        if self.switch_count != session.player.switch_count {
+        let has_switched = self.switch_count != session.player.switch_count;
+        self.is_left_empty = has_switched && session.player.stage.placed().len() > BUILT_AT_ONCE_MAX;
+        if has_switched {
             self.switch_count = session.player.switch_count;
             self.free_all_but(NO_FRAME);
         }
@@ -107,6 +110,10 @@ impl Animation {
         self.passes_clicks = is_playing && session.may_cut_links();
         self.kept_clear = if is_playing { Vec::new() } else { crosses_and_crowns(&session.stage()) };
         self.begin_picture(geometry);
+        if self.is_left_empty {
+            self.dispatcher.wake();
+            return;
+        }
         if let Some(canvas) = &self.canvas
             && self.parts.has(Part::Timers)
         {
@@ -116,6 +123,12 @@ impl Animation {
         self.place(session.player.stage.placed(), geometry, is_playing, selected, |id| {
             session.player.stage.message_style(session.run(), id)
         });
+    }
+
+    /// Whether the last frame has drawn nothing, because another run has come with a crowd of messages. They begin to
+    /// appear in the next frame, since that run's views are work enough for one.
+    pub fn is_left_empty(&self) -> bool {
+        self.is_left_empty
     }
 
     /// Moves every message to its position. `style_of` returns the appearance of a message that has no element yet.
