@@ -4,7 +4,7 @@ set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # Every new visitor waits for this download: on a slow line, 200 KB take a second.
-xz_limit_kb=1690
+xz_limit_kb=1680
 # The page falls back on this one.
 gzip_limit_kb=2250
 
