@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use mini_raft_harness::chaos::history::{HistoryRecorder, RecordedOperation};
-use mini_raft_harness::chaos::run::{self, ChaosProgress, FinishedRun};
-use mini_raft_harness::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport};
+use mini_raft_harness::chaos::run::{ChaosProgress, FinishedRun};
+use mini_raft_harness::chaos::{ChaosFaultKind, ChaosPlan, ChaosReport, run};
 use mini_raft_sim::cluster::event::ClientError;
 use mini_raft_sim::kv::{Op, Outcome};
 use mini_raft_tests::client_history::apply;
