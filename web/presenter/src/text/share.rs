@@ -75,6 +75,9 @@ pub fn simulating(percent: u64) -> String {
     tr!("Simulating the run … {percent} %")
 }
 
+/// The line below that progress.
+pub const ACTIONS_WAIT: Phrase = phrase!("Your actions take effect when it is ready.");
+
 /// Notice that a file was opened.
 pub fn file_opened(name: &str) -> String {
     tr!("Opened {name}.")

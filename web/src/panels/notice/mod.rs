@@ -49,6 +49,7 @@ fn Card(view: NoticeView) -> impl IntoView {
     if view.tone == Tone::Bad {
         request_animation_frame(|| browser::reveal_first(".notice"));
     }
+    let is_progress = use_run().view(Refresh::Event, |session| session.player.notices.shows_progress());
     view! {
         <div class="notice" data-tone=view.tone.name()>
             <div>
@@ -59,6 +60,7 @@ fn Card(view: NoticeView) -> impl IntoView {
             <button
                 class="square"
                 type="button"
+                hidden=move || is_progress.get()
                 aria-label=t!("Dismiss")
                 on:click=move |_| dispatcher.send(Msg::DismissNotice)
             >

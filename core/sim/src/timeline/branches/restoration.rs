@@ -39,6 +39,11 @@ impl Restoration {
         Restoration { branches, routes, done: 0, items_done: 0 }
     }
 
+    /// The moment at which the present branch will stand.
+    pub fn moment(&self) -> Micros {
+        self.routes.first().map_or(Micros::ZERO, |route| Micros(route.present.at_us))
+    }
+
     /// Plays the next part, and calls `played` with each of its events. Returns the branches, once, when all of them
     /// are complete.
     pub fn advance(&mut self, mut played: impl FnMut(BranchId, &Event)) -> Option<Branches> {

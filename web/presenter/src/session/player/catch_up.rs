@@ -98,7 +98,8 @@ impl Player {
             && let Some(title) = self.catch_up_progress()
         {
             self.revision += u64::from(self.notices.current().title != title);
-            self.notices.set_progress(Some(NoticeView::short(Tone::Plain, title)));
+            let lines = vec![text::share::ACTIONS_WAIT.get().to_owned()];
+            self.notices.set_progress(Some(NoticeView { lines, ..NoticeView::short(Tone::Plain, title) }));
         }
     }
 
@@ -191,11 +192,18 @@ impl Player {
 
     /// The share of the way that is done, from 0 to 1.
     fn share_done(&self) -> f64 {
-        if let Some(share) = self.run.share_replayed() {
-            return share;
+        let share_of_goal = |moment: Micros| {
+            self.run
+                .catch_up
+                .goal
+                .map_or(1.0, |goal| (moment.0 as f64 / goal.moment.0.max(1) as f64).min(1.0))
+        };
+        match self.run.share_replayed().zip(self.run.replayed_moment()) {
+            // After a reload on the way, the replay covers only the part before it.
+            Some((share, moment)) => share * share_of_goal(moment),
+            None => {
+                share_of_goal(self.run.now()).max(self.run.event_count() as f64 / SIMULATE_EVENTS_MAX as f64)
+            }
         }
-        let moment = self.run.catch_up.goal.map_or(Micros::ZERO, |goal| goal.moment);
-        let share_of_time = self.run.now().0 as f64 / moment.0.max(1) as f64;
-        share_of_time.max(self.run.event_count() as f64 / SIMULATE_EVENTS_MAX as f64)
     }
 }

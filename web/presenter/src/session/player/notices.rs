@@ -43,10 +43,12 @@ struct CurrentNotice {
 
 impl Notices {
     pub fn current(&self) -> &NoticeView {
-        match &self.progress {
-            Some(progress) if self.notice.view.tone != Tone::Bad => progress,
-            _ => &self.notice.view,
-        }
+        self.progress.as_ref().filter(|_| self.shows_progress()).unwrap_or(&self.notice.view)
+    }
+
+    /// Whether the current notice tells of long work. It goes when that ends, and cannot be dismissed.
+    pub fn shows_progress(&self) -> bool {
+        self.progress.is_some() && self.notice.view.tone != Tone::Bad
     }
 
     /// Shows how far some long work has come, or removes that.

@@ -94,6 +94,17 @@ fn a_reload_on_the_way_to_a_links_moment_still_leads_there() {
 }
 
 #[test]
+fn the_progress_never_goes_back_after_a_reload_on_the_way() {
+    let mut tab = slow_tab(LATE_LINK);
+    for _ in 0..10 {
+        go_partway(&mut tab);
+    }
+    tab.reload();
+    let shown = finish(&mut tab);
+    assert!(shown.len() > 1 && shown.is_sorted(), "{shown:?}");
+}
+
+#[test]
 fn a_replay_loses_nothing_if_the_user_leaves_it() {
     let (mut tab, unsliced) = long_run();
     let interruptions: [fn(&mut Tab); 5] = [
