@@ -170,6 +170,8 @@ impl Progress {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::configuration::Configuration;
     use crate::ids::NodeId;
@@ -220,9 +222,9 @@ mod tests {
         let mut progress = Progress::new(Index(9), Micros::ZERO, 0);
         progress.advance(Index(0));
         progress.advance(Index(8));
-        assert!(matches!(progress.state, ProgressState::Probe { .. }), "nothing is known of entry 9");
+        assert_matches!(progress.state, ProgressState::Probe { .. }, "nothing is known of entry 9");
         progress.advance(Index(9));
-        assert!(matches!(progress.state, ProgressState::Replicate { .. }));
+        assert_matches!(progress.state, ProgressState::Replicate { .. });
     }
 
     #[test]

@@ -234,7 +234,7 @@ async fn a_refusal_after_an_attempt_without_an_answer_leaves_the_outcome_unknown
             .set("a", Bytes::new(), &WriteCondition::Always)
             .await
             .expect_err("it is refused");
-        assert!(matches!(failure, CallFailure::Unknown(_)), "{status}: {failure:?}");
+        assert_matches!(failure, CallFailure::Unknown(_), "{status}");
     }
 }
 

@@ -1,6 +1,7 @@
 //! Plays all scenarios of the library in `scenarios/`, and those in `tests/scenarios/`, which are too long or too dull
 //! to watch. Each file has a test, so that its name appears in the results.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use mini_raft_protocol::{Body, Rule};
@@ -166,7 +167,7 @@ fn a_joining_server_takes_no_snapshot_before_it_knows_the_voters() {
             }
         });
         assert!(report.ok(), "{:?}", report.failures());
-        assert!(matches!(report.skipped[..], [(3, _)]), "{:?}", report.skipped);
+        assert_matches!(report.skipped[..], [(3, _)]);
     }
 }
 

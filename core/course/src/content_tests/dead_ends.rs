@@ -1,5 +1,7 @@
 //! A task that can no longer be solved says so, and no other does.
 
+use std::assert_matches;
+
 use mini_raft_protocol::rng::Rng;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::judge::Standing;
@@ -86,7 +88,7 @@ fn the_last_moment_of_the_lease_and_the_last_majority_of_disks_are_enough() {
         assert!(!is_lost(&attempt, &run), "lesson {number}: {before}");
         follow(&rest, &mut run, 0);
         play(&mut run, 1_000);
-        assert!(matches!(attempt.standing(&run), Some(Standing::Met(_))), "lesson {number}: {before}");
+        assert_matches!(attempt.standing(&run), Some(Standing::Met(_)), "lesson {number}: {before}");
     }
 }
 

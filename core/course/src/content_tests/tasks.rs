@@ -39,7 +39,7 @@ fn every_solution_achieves_its_task() {
     for (stem, lesson) in lessons() {
         for (number, task) in tasks(&lesson) {
             let standing = attempt(&lesson, task, &task.solution, None).standing(0);
-            assert!(matches!(standing, Some(Standing::Met(_))), "{stem}, task {number}: {standing:?}");
+            assert_matches!(standing, Some(Standing::Met(_)), "{stem}, task {number}");
             let forbidden = task.solution.iter().find_map(|step| task.forbids(&step.command));
             assert_eq!(forbidden, None, "{stem}, task {number}");
         }

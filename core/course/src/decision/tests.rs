@@ -2,6 +2,7 @@
 //!
 //! `MINI_RAFT_CASES=3000` tests more cases.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
@@ -251,7 +252,7 @@ fn each_trap_is_on_a_sheet_and_does_harm_there() {
     for (name, lesson) in sheets().into_iter().flat_map(|(_, sheet)| sheet.questions) {
         let Some(case) = lesson.case() else { continue };
         let consequence = lesson.consequence(&case, &|_| true).expect(&name);
-        assert!(matches!(consequence.harm, Some(Harm::Lost { .. })), "{name}");
+        assert_matches!(consequence.harm, Some(Harm::Lost { .. }), "{name}");
         assert_happens(0, &lesson, &case, &consequence);
         rules.push(consequence.rule);
     }

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::sync::Arc;
 
 use super::cluster::Cluster;
@@ -10,7 +11,7 @@ use crate::*;
 fn read_index_on_follower_is_given_up() {
     let mut cluster = Cluster::new(3);
     cluster.step(1, Input::ReadHere(ReadId(1)));
-    assert!(matches!(cluster.answers[1][..], [Answer::ReadRefused { read: ReadId(1), .. }]));
+    assert_matches!(cluster.answers[1][..], [Answer::ReadRefused { read: ReadId(1), .. }]);
     cluster.elect(0);
     cluster.step(1, Input::ReadHere(ReadId(2)));
     cluster.network.clear();

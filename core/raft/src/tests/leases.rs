@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use super::cluster::Cluster;
 use crate::time::Micros;
 use crate::*;
@@ -158,7 +160,7 @@ fn a_voter_that_keeps_a_lease_lets_leadership_be_transferred() {
     request.leadership_transfer = true;
     cluster.inject(2, 1, 2, Body::RequestVote(request));
     let reply = cluster.take_messages_to(2).pop().expect("an answer");
-    assert!(matches!(reply.body, Body::RequestVoteReply(reply) if reply.vote_granted));
+    assert_matches!(reply.body, Body::RequestVoteReply(reply) if reply.vote_granted);
 }
 
 /// Thesis 6.4.1: a voter bound by a lease does not campaign, even if its timer is set to expire. It waits until the

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -265,7 +266,7 @@ fn the_last_entry_of_a_snapshot_can_be_prev_log() {
     let success = AppendOutcome::Success { match_index: Index(6) };
     assert_eq!(outcome(EntryId::new(1, 3), 4), success);
     assert_eq!(outcome(EntryId::new(2, 5), 6), success);
-    assert!(matches!(outcome(EntryId::new(1, 5), 6), AppendOutcome::Failure { .. }));
+    assert_matches!(outcome(EntryId::new(1, 5), 6), AppendOutcome::Failure { .. });
 }
 
 /// Figure 13, rule 7: if the log ends at the same index as the snapshot that replaces it, no later entry needs to be
@@ -413,10 +414,7 @@ fn the_refusal_of_an_old_terms_snapshot_confirms_no_round() {
     cluster.start_with_log(1, 3, &[1]);
     cluster.inject(0, 1, 2, whole_snapshot_of_term_2());
     let reply = cluster.take_messages_to(0).pop().expect("a refusal");
-    assert!(
-        matches!(reply.body, Body::InstallSnapshotReply(InstallSnapshotReply { round: 0, .. })),
-        "{reply:?}"
-    );
+    assert_matches!(reply.body, Body::InstallSnapshotReply(InstallSnapshotReply { round: 0, .. }));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Tests of the judge: each kind of check in small worlds, and that nothing but the run matters.
 
+use std::assert_matches;
+
 use mini_raft_protocol::{NodeId, Term};
 
 use super::*;
@@ -157,7 +159,7 @@ fn a_verdict_does_not_depend_on_how_the_run_reached_a_moment() {
     let condition =
         r#"{"then":[{"for_ms":333},{"while":{"running":3},"for_ms":777},{"leader":true},{"for_ms":11}]}"#;
     let expected = standing(&steps, condition, 3_000);
-    assert!(matches!(expected, Standing::Met(_)));
+    assert_matches!(expected, Standing::Met(_));
     for stride in [1, 7, 250] {
         let mut run = run(&steps, condition);
         while run.now() < Micros::from_millis(3_000) {

@@ -60,6 +60,7 @@ fn events(operations: &[RecordedOperation]) -> Vec<Event> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::sync::Arc;
 
     use mini_raft_sim::cluster::event::ClientError;
@@ -91,7 +92,7 @@ mod tests {
         recorder.end(write, Ok(Outcome::Done));
         let read = recorder.begin(2, get());
         recorder.end(read, found(None));
-        assert!(matches!(verdict(&recorder), HistoryVerdict::Broken(_)));
+        assert_matches!(verdict(&recorder), HistoryVerdict::Broken(_));
     }
 
     #[test]
@@ -119,6 +120,6 @@ mod tests {
             let swap = recorder.begin(client, op);
             recorder.end(swap, Ok(Outcome::Swapped(true)));
         }
-        assert!(matches!(verdict(&recorder), HistoryVerdict::Broken(_)));
+        assert_matches!(verdict(&recorder), HistoryVerdict::Broken(_));
     }
 }

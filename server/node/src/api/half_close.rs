@@ -125,6 +125,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> AsyncWrite for HalfClose<S> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::task::Waker;
 
     use super::*;
@@ -135,11 +136,11 @@ mod tests {
         ends_with_input.note_request(&Uri::from_static("/v1/members"));
         let mut stream = HalfClose::new(io::Cursor::new(b"a body".to_vec()), ends_with_input);
         let mut context = Context::from_waker(Waker::noop());
-        assert!(matches!(Pin::new(&mut stream).poll_flush(&mut context), Poll::Ready(Ok(()))));
+        assert_matches!(Pin::new(&mut stream).poll_flush(&mut context), Poll::Ready(Ok(())));
         assert_eq!(stream.read_ahead, Some(b'a'));
         let mut bytes = [0; 16];
         let mut buffer = ReadBuf::new(&mut bytes);
-        assert!(matches!(Pin::new(&mut stream).poll_read(&mut context, &mut buffer), Poll::Ready(Ok(()))));
+        assert_matches!(Pin::new(&mut stream).poll_read(&mut context, &mut buffer), Poll::Ready(Ok(())));
         assert_eq!(buffer.filled(), b"a body");
     }
 }

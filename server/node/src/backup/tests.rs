@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -249,15 +250,15 @@ fn learners_and_forgetful_and_contradicted_nodes_are_named_as_such() {
 #[test]
 fn recovery_refuses_an_empty_or_damaged_source_and_a_used_target() {
     let empty = tempfile::tempdir().expect("a directory");
-    assert!(matches!(Recovery::of_path(empty.path()), Err(RecoveryError::Directory(_))));
+    assert_matches!(Recovery::of_path(empty.path()), Err(RecoveryError::Directory(_)));
     drop(open(empty.path(), "old"));
-    assert!(matches!(Recovery::of_path(empty.path()), Err(RecoveryError::NoEntry)));
+    assert_matches!(Recovery::of_path(empty.path()), Err(RecoveryError::NoEntry));
     let (dir, _) = survivor(&[NODE], None);
     let before = files_in(dir.path());
     assert!(Recovery::of_backup(BACKUP_1).expect("a backup").write_to_path(dir.path(), NODE).is_err());
     assert!(files_in(dir.path()) == before);
     fs::remove_file(dir.path().join("log/0000000000000001.wal")).expect("it goes");
-    assert!(matches!(Recovery::of_path(dir.path()), Err(RecoveryError::Directory(_))));
+    assert_matches!(Recovery::of_path(dir.path()), Err(RecoveryError::Directory(_)));
 }
 
 /// A directory whose process ends after this many changes.

@@ -559,6 +559,8 @@ impl Attempts {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -614,6 +616,6 @@ mod tests {
         assert_eq!(attempts.time_left(short, at(120)), short);
         // The machine was suspended for an hour, during which the client's timeout did not run.
         assert_eq!(attempts.time_left(short, at(3_720)), Duration::ZERO);
-        assert!(matches!(attempts.give_up(Duration::ZERO, &[]), CallFailure::Unknown(_)));
+        assert_matches!(attempts.give_up(Duration::ZERO, &[]), CallFailure::Unknown(_));
     }
 }

@@ -1,5 +1,6 @@
 //! Tests of what the state machine guarantees for any log.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -364,7 +365,7 @@ fn limits_are_kept_to_the_byte() {
     ];
     for bytes in too_much {
         let read = StoreCommand::decode(&bytes);
-        assert!(matches!(read, Err(BadCommand(_))), "{} bytes: {read:?}", bytes.len());
+        assert_matches!(read, Err(BadCommand(_)), "{} bytes", bytes.len());
     }
 }
 

@@ -167,6 +167,8 @@ impl MemberCodec {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     const NONCE: Nonce = Nonce([1; 16]);
@@ -187,7 +189,7 @@ mod tests {
         let bytes = own.request(NONCE, &request);
         assert_eq!(own.open_request(&bytes), Ok((NONCE, request)));
         assert_eq!(codec("a", 2).open_request(&bytes), Err(Rejected::NotAuthentic));
-        assert!(matches!(codec("b", 1).open_request(&bytes), Err(Rejected::OtherCluster { .. })));
+        assert_matches!(codec("b", 1).open_request(&bytes), Err(Rejected::OtherCluster { .. }));
         for offset in 0..bytes.len() {
             let mut changed = bytes.clone();
             changed[offset] ^= 1;

@@ -1,5 +1,7 @@
 //! Which frames are accepted, and why all others are refused.
 
+use std::assert_matches;
+
 use mini_raft_protocol::{Body, EntryId, Message, NodeId, Term, VoteReply};
 use proptest::prelude::*;
 
@@ -197,7 +199,7 @@ fn a_stream_is_opened_by_a_member_in_its_session_and_once() {
     );
     let frame = signer.message(&message(0, 1)).frame();
     let of_a_frame = data_encoding::BASE64URL_NOPAD.encode(&frame);
-    assert!(matches!(verifier.verify_stream(&of_a_frame), Err(Rejected::Malformed(_))));
+    assert_matches!(verifier.verify_stream(&of_a_frame), Err(Rejected::Malformed(_)));
 }
 
 #[test]
@@ -206,7 +208,7 @@ fn an_answer_of_somebody_else_is_refused() {
     let opened = verifier.open(&signer.hello(&hello(3)).frame()).expect("a hello");
     let reply = verifier.reply(&opened, &hello(3), HelloAnswer::default()).frame();
     let stranger = Signer::new(identity(NodeId(0), BootId(10)), NodeId(2));
-    assert!(matches!(stranger.accept(&hello(3), &reply), Err(Rejected::Malformed(_))), "it asked node-2");
+    assert_matches!(stranger.accept(&hello(3), &reply), Err(Rejected::Malformed(_)), "it asked node-2");
     let restarted = Signer::new(identity(NodeId(0), BootId(11)), NodeId(1));
     assert_eq!(restarted.accept(&hello(3), &reply), Err(Rejected::Stale), "an earlier run asked");
     let message_frame = signer.message(&message(0, 1)).frame();

@@ -166,6 +166,8 @@ fn unapplied(applied: u64, status: &NodeStatus) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use serde_json::json;
 
     use super::*;
@@ -187,7 +189,7 @@ mod tests {
     fn a_stale_read_fails_if_its_node_had_applied_nothing() {
         let ready = NodeStatus { ready: true, ..alone(9, 9) };
         for status in [None, Some(&alone(0, 0)), Some(&alone(0, 9)), Some(&ready)] {
-            assert!(matches!(warning_about(&at(0), status), Err(CallFailure::Unavailable(_))), "{status:?}");
+            assert_matches!(warning_about(&at(0), status), Err(CallFailure::Unavailable(_)), "{status:?}");
         }
     }
 

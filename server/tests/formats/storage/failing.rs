@@ -1,5 +1,6 @@
 //! Disks that are full, fail, or write less than they were asked to.
 
+use std::assert_matches;
 use std::io::ErrorKind;
 
 use mini_raft_node::storage::WriteError;
@@ -52,7 +53,7 @@ fn after_a_failed_operation_nothing_is_done_any_more() {
         disk.fail_at(operation, Failure::Error(ErrorKind::Other));
         // Operations that only clean up may fail without harm.
         let Some((number, error)) = live(&disk, &life).1 else { continue };
-        assert!(matches!(error, WriteError::Failed { .. }), "operation {operation}, step {number}: {error}");
+        assert_matches!(error, WriteError::Failed { .. }, "operation {operation}, step {number}");
         failed += 1;
     }
     assert!(failed > 100, "only {failed} operations failed");

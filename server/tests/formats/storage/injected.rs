@@ -1,5 +1,6 @@
 //! The disk faults that can be simulated for a real process.
 
+use std::assert_matches;
 use std::fs;
 use std::sync::Arc;
 
@@ -26,7 +27,7 @@ fn a_failed_sync_of_a_real_file_is_reported() {
     storage.write(&[command(1, 1, b"a")]).expect("the disk is whole");
     faults.set(vec![fault(FileOperation::Sync, "log/", InjectedError::Io)]);
     let error = storage.write(&[command(1, 2, b"b")]).expect_err("the sync fails");
-    assert!(matches!(error, WriteError::Failed { operation: "syncing", .. }), "{error}");
+    assert_matches!(error, WriteError::Failed { operation: "syncing", .. });
     faults.set(Vec::new());
     storage.write(&[command(1, 2, b"b")]).expect_err("it is never tried again");
     drop(storage);
@@ -46,7 +47,7 @@ fn a_full_disk_is_recognized_and_short_writes_are_completed() {
     let (mut storage, _) = Storage::open(dir.path(), &identity(), with(&faults)).expect("a new directory");
     storage.write(&[command(1, 1, b"a")]).expect("the writes are completed");
     faults.set(vec![fault(FileOperation::Create, "state.json", InjectedError::Full)]);
-    assert!(matches!(storage.confirm_first_disk(&[]), Err(WriteError::Full { .. })));
+    assert_matches!(storage.confirm_first_disk(&[]), Err(WriteError::Full { .. }));
     faults.set(Vec::new());
     storage.confirm_first_disk(&[]).expect("there is room again");
     storage.write(&[command(1, 2, b"b")]).expect("it goes on");

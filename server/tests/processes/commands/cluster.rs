@@ -1,5 +1,6 @@
 //! A cluster of processes on this machine, as a person or a script uses it.
 
+use std::assert_matches;
 use std::net::TcpListener;
 
 use mini_raft_cli::process::OsProcess;
@@ -336,7 +337,7 @@ fn without_a_majority_the_exit_code_says_that_nothing_was_done_or_that_nobody_kn
     test.all_equal();
     test.kill_together(&["node-0", "node-1"]);
     let output = test.run(&["set", "a", "2", "--timeout", "1"]);
-    assert!(matches!(code(&output), 3 | 4), "{}", stderr(&output));
+    assert_matches!(code(&output), 3 | 4, "{}", stderr(&output));
     let output = test.run(&["get", "a", "--timeout", "1"]);
     assert_eq!(code(&output), 3);
     let text = stderr(&output);

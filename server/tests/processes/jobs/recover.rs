@@ -1,5 +1,6 @@
 //! "Recover from a backup", "If a majority of the disks is lost" and "Contradicted entries".
 
+use std::assert_matches;
 use std::fs;
 use std::sync::Arc;
 
@@ -110,7 +111,7 @@ fn a_cluster_comes_back_from_a_backup_and_nothing_of_the_old_one_fits_it() {
     let city = new.get("city", RequestedConsistency::Linearizable).block_on().expect("an answer");
     assert_eq!(city.expect("it is there").value, "Oslo");
     let refused = new.list("", 1, Some(&cursor)).block_on();
-    assert!(matches!(refused, Err(CallFailure::Refused(problem)) if problem.status == 410));
+    assert_matches!(refused, Err(CallFailure::Refused(problem)) if problem.status == 410);
     let own = new.list("", 1, None).block_on().expect("a page").next_cursor;
     new.list("", 1, own.as_deref()).block_on().expect("the next page");
     assert_eq!(status_of(&mut site, "/v1/kv/city", &format!("If-None-Match: \"{tag}\"")), "200");

@@ -461,6 +461,8 @@ fn deadlock(world: &World) -> Option<State> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use mini_raft_sim::cluster::command::NetworkChange;
     use mini_raft_sim::cluster::{Command, Initial, Setup};
 
@@ -478,6 +480,6 @@ mod tests {
             run.command(Command::Network { from, to, change });
         }
         run.run_for(1_000);
-        assert!(matches!(deadlock(run.world()), Some(State::Disconnected)));
+        assert_matches!(deadlock(run.world()), Some(State::Disconnected));
     }
 }

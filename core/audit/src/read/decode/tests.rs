@@ -1,5 +1,7 @@
 //! The examples in the headers of this folder are read as the headers say.
 
+use std::assert_matches;
+
 use super::*;
 use crate::message::{Append, Position};
 use crate::rules::Leniency;
@@ -58,14 +60,14 @@ fn the_usual_names_need_no_mapping() {
 
 #[test]
 fn a_request_is_recognised_by_its_fields() {
-    assert!(matches!(request(VOTE).message, Message::RequestVote(_)));
+    assert_matches!(request(VOTE).message, Message::RequestVote(_));
     for (flag, gaps) in [("pre_vote", &[][..]), ("dry_run", &[Gap::VagueVote])] {
         let reading = request(&format!(r#"{VOTE},"{flag}":true"#));
-        assert!(matches!(reading.message, Message::PreVote(_)), "{flag}");
+        assert_matches!(reading.message, Message::PreVote(_), "{flag}");
         assert_eq!(reading.gaps, gaps);
     }
     let snapshot = request(r#""term":3,"last_included_index":7,"last_included_term":2"#);
-    assert!(matches!(snapshot.message, Message::InstallSnapshot(_)));
+    assert_matches!(snapshot.message, Message::InstallSnapshot(_));
     let ping = request(r#""type":"ping""#);
     assert_eq!((ping.message, ping.gaps), (Message::Other, vec![Gap::UnknownMessage]));
 }

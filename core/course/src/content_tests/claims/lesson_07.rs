@@ -1,5 +1,7 @@
 //! Is a majority always enough?
 
+use std::assert_matches;
+
 use super::*;
 
 const LESSON: usize = 7;
@@ -50,7 +52,7 @@ fn what_the_cards_show_solves_the_task_with_or_without_a_time_out() {
                                {"leader": "node-4"}, on("restart", 0), 3_000]);
             let mut run = start.clone();
             follow(&shown, &mut run, late_ms);
-            assert!(matches!(attempt.standing(&run), Some(Standing::Met(_))), "{time_out}, {late_ms} ms");
+            assert_matches!(attempt.standing(&run), Some(Standing::Met(_)), "{time_out}, {late_ms} ms");
         }
     }
 }

@@ -1,5 +1,7 @@
 //! Changing the members
 
+use std::assert_matches;
+
 use mini_raft_protocol::Rule;
 
 use super::*;
@@ -40,7 +42,7 @@ fn a_server_that_was_added_does_not_count_as_switched_off() {
                   { "at_ms": 2500, "do": "crash", "node": "node-2" },
                   { "at_ms": 2500, "do": "crash", "node": "node-4" },
                   { "at_ms": 2510, "do": "set", "client": "you", "key": "city", "value": "Rome" }"#;
-    assert!(matches!(standing_after(LESSON, json), Standing::Open(_)));
+    assert_matches!(standing_after(LESSON, json), Standing::Open(_));
 }
 
 #[test]
@@ -60,7 +62,7 @@ fn the_city_may_be_typed_in_small_letters() {
 #[test]
 fn the_removal_can_still_be_lost_when_the_question_is_asked() {
     let world = world_at(LESSON, QUESTION);
-    assert!(matches!(risk(&world, NodeId(3), last(&world, 3)), Risk::Rival(_)));
+    assert_matches!(risk(&world, NodeId(3), last(&world, 3)), Risk::Rival(_));
 }
 
 #[test]

@@ -18,6 +18,8 @@ mod lesson_14;
 mod lesson_15;
 mod lesson_16;
 
+use std::assert_matches;
+
 use mini_raft_protocol::time::Micros;
 use mini_raft_protocol::{EntryId, Index, Node, NodeId, RoleName, Switchable};
 use mini_raft_sim::cluster::event::MessageKind::{
@@ -109,6 +111,6 @@ fn assert_first_card_needs_isolation_and_write(number: usize) {
     for json in [no_write, one_cut] {
         let checks = last_page.when.iter().cloned().collect();
         let run = lesson.start.play(&steps(json), checks, lesson.until).expect("a short run");
-        assert!(matches!(run.standing(0), Some(Standing::Open(_))), "{json}");
+        assert_matches!(run.standing(0), Some(Standing::Open(_)), "{json}");
     }
 }

@@ -50,7 +50,7 @@ fn two_leaders_can_write_at_the_same_index() {
 #[test]
 fn a_single_log_exists_unless_its_terms_decrease_or_it_has_a_hole() {
     let logs = ["(a) 1 1 3 2 2", "(b) 1 1 2 2 2 3", "(c) 1 1 3 3 5", "(d) 1 1 _ 2 2 2 2"];
-    assert!(matches!(broken(logs[0])[0].error, InitialError::TermDecreases { index: Index(4), .. }));
+    assert_matches!(broken(logs[0])[0].error, InitialError::TermDecreases { index: Index(4), .. });
     assert_history(&read(logs[1]));
     assert_history(&read(logs[2]));
     assert_eq!(broken(logs[3])[0].index, Some(Index(3)));
@@ -224,7 +224,7 @@ fn a_leader_must_fit_the_logs() {
         LeaderConflict::LacksEntry { leader, holder, entry: EntryId::new(2, 2) }
     );
     for text in ["1 (leader, term 4)/1 2/1 3", "leader: empty\nS2: 1\nS3: 2"] {
-        assert!(matches!(conflict(text), LeaderConflict::NotElected { election: Some(_), .. }), "{text}");
+        assert_matches!(conflict(text), LeaderConflict::NotElected { election: Some(_), .. }, "{text}");
     }
 }
 

@@ -2,6 +2,7 @@
 //!
 //! `MINI_RAFT_RUNS=100` makes these tests a hundred times as long.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 
 use mini_raft_protocol::rng::Rng;
@@ -158,7 +159,7 @@ fn every_state_of_a_small_cluster_is_found_possible() {
         let states = all_states(servers, terms, length_max);
         assert!(states.len() > 500, "{}", states.len());
         for logs in states {
-            assert!(matches!(of_terms(&logs).existence(), Existence::Yes(_)), "{logs:?}");
+            assert_matches!(of_terms(&logs).existence(), Existence::Yes(_), "{logs:?}");
         }
     }
 }

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use mini_raft_protocol::time::Micros;
 
 use super::harness::{Lab, busy_client};
@@ -69,7 +71,7 @@ fn causes_lead_back_to_the_client() {
         event = &lab.events[(cause - first) as usize];
         steps += 1;
     }
-    assert!(matches!(event.kind, EventKind::Invoke { .. }), "{event:?}");
+    assert_matches!(event.kind, EventKind::Invoke { .. });
     assert!(steps >= 6, "through the leader, a follower's disk, and back: {steps}");
 }
 

@@ -1,5 +1,7 @@
 //! Tests of actions in the past, and of the futures that they leave behind.
 
+use std::assert_matches;
+
 use mini_raft_protocol::rng::Rng;
 
 use super::super::tests::{busy_until_a_crash, ms};
@@ -186,7 +188,7 @@ fn undo_reverts_the_latest_action() {
     branches.act(&[CRASH], &mut events).expect("there is a leader");
     let crashed = recalled(&mut branches);
     assert!(branches.undo(&mut events));
-    assert!(matches!(branches.current().origin, Origin::Undid { from: BranchId(0), .. }));
+    assert_matches!(branches.current().origin, Origin::Undid { from: BranchId(0), .. });
     assert!(branches.timeline().is_at_end() && branches.timeline().present().world().leader().is_some());
     assert!(branches.redo(&mut events));
     assert_eq!((branches.current().id, branches.others().count()), (BranchId(0), 0));

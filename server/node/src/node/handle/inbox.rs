@@ -84,6 +84,7 @@ impl InboxReceiver {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
     use std::time::Duration;
 
     use super::*;
@@ -97,10 +98,10 @@ mod tests {
         }
         inbox.put(ActorInput::WriteDone(WriteId(1)));
         inbox.put(ActorInput::WriteDone(WriteId(2)));
-        assert!(matches!(arrivals.next().await, Some(ActorInput::WriteDone(WriteId(1)))));
-        assert!(matches!(arrivals.ready(), Some(ActorInput::WriteDone(WriteId(2)))));
+        assert_matches!(arrivals.next().await, Some(ActorInput::WriteDone(WriteId(1))));
+        assert_matches!(arrivals.ready(), Some(ActorInput::WriteDone(WriteId(2))));
         for _ in 0..3 {
-            assert!(matches!(arrivals.next().await, Some(ActorInput::Request(_))));
+            assert_matches!(arrivals.next().await, Some(ActorInput::Request(_)));
         }
         assert!(arrivals.ready().is_none());
     }

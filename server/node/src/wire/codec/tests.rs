@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::sync::Arc;
 
 use mini_raft_protocol::{
@@ -204,7 +205,7 @@ fn a_vote_keeps_its_last_log_outside_this_codec() {
 #[test]
 fn another_version_is_named_and_nothing_else_is_read() {
     assert_eq!(decode(&[2, 255, 255]), Err(BadMessage::Version { found: 2 }));
-    assert!(matches!(decode(&[]), Err(BadMessage::Form(_))));
+    assert_matches!(decode(&[]), Err(BadMessage::Form(_)));
 }
 
 /// A message that claims more entries than its bytes can hold takes no memory for them.
@@ -212,11 +213,11 @@ fn another_version_is_named_and_nothing_else_is_read() {
 fn a_false_count_of_entries_and_trailing_bytes_are_refused() {
     let mut bytes = vec![1, 0, 1, 3, 4, 2, 7];
     bytes.extend_from_slice(&[0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01]);
-    assert!(matches!(decode(&bytes), Err(BadMessage::Form(_))));
+    assert_matches!(decode(&bytes), Err(BadMessage::Form(_)));
     let trailing =
         [encode(&Message { from: NodeId(0), to: NodeId(1), term: Term(3), body: Body::TimeoutNow }), vec![0]]
             .concat();
-    assert!(matches!(decode(&trailing), Err(BadMessage::Form(why)) if why == "bytes follow its end"));
+    assert_matches!(decode(&trailing), Err(BadMessage::Form(why)) if why == "bytes follow its end");
 }
 
 /// A message that no server sends is refused although it is well-formed.
@@ -274,7 +275,7 @@ fn impossible_messages_are_refused() {
         }
     }
     let to_itself = Message { from: NodeId(1), to: NodeId(1), term: Term(1), body: Body::TimeoutNow };
-    assert!(matches!(decode(&encode(&to_itself)), Err(BadMessage::Impossible(_))));
+    assert_matches!(decode(&encode(&to_itself)), Err(BadMessage::Impossible(_)));
 }
 
 #[test]

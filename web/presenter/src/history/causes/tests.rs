@@ -1,5 +1,7 @@
 //! Tests of causes and effects in real runs.
 
+use std::assert_matches;
+
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::cluster::{ClientSetup, Mix, Setup};
 use mini_raft_sim::kv::ClientId;
@@ -76,12 +78,7 @@ fn an_applied_entry_goes_back_to_a_client() {
         .find(|event| event.node == Some(follower) && matches!(event.kind, EventKind::Apply { .. }))
         .expect("it is applied");
     let chain = chain(sample.past(), applied);
-    assert!(
-        matches!(chain.root, RootCause::Client | RootCause::Person),
-        "{:?} {:?}",
-        chain.root,
-        chain.events.last()
-    );
+    assert_matches!(chain.root, RootCause::Client | RootCause::Person, "{:?}", chain.events.last());
     let has = |is_it: fn(&EventKind) -> bool| chain.events.iter().any(|event| is_it(&event.kind));
     assert!(has(|kind| matches!(kind, EventKind::Fact(Fact::CommitLearnt { .. }))));
     let committed = find(&sample, |kind| matches!(kind, EventKind::Fact(Fact::Committed { .. })));
@@ -135,7 +132,7 @@ fn a_lost_message_blames_what_cut_its_link() {
     let lost = find(&sample, |kind| matches!(kind, EventKind::Drop { why: DropReason::Cut, .. }));
     let kinds: Vec<&EventKind> =
         contributing_events(sample.past(), lost).iter().map(|event| &event.kind).collect();
-    assert!(matches!(kinds[..], [EventKind::Send { .. }, EventKind::Fault(_)]), "{kinds:?}");
+    assert_matches!(kinds[..], [EventKind::Send { .. }, EventKind::Fault(_)]);
     let cut = find(&sample, |kind| matches!(kind, EventKind::Fault(Command::Cut { .. })));
     assert!(effects(sample.past(), cut, 100).iter().any(|effect| effect.seq == lost.seq));
     assert_eq!(cut_of(sample.past(), leader, other).map(|event| event.seq), Some(cut.seq));

@@ -1,5 +1,7 @@
 //! The caption is true at every moment of random runs with faults. A `Witness` that sees only the events judges it.
 
+use std::assert_matches;
+
 use mini_raft_protocol::rng::Rng;
 use mini_raft_protocol::{
     Body, Configuration, Entry, EntryId, Fact, NodeId, Payload, RoleName, RoleReason, Term,
@@ -605,7 +607,7 @@ fn an_action_is_answered_at_once_and_stays_to_be_read_even_at_high_speed() {
     assert_eq!(page.after(ClusterMsg::Crash(leader.0)), crash);
     assert!((0..11).all(|_| page.frame().statement == crash));
     let next = page.play_until(|statement| *statement != crash);
-    assert!(matches!(next.statement, Statement::News(News::Won { .. })), "{next:?}");
+    assert_matches!(next.statement, Statement::News(News::Won { .. }), "{next:?}");
 }
 
 #[test]
@@ -625,7 +627,7 @@ fn an_election_is_narrated_as_soon_as_it_begins() {
     assert_eq!(page.after(PlaybackMsg::Pause), Statement::State(State::NoLeader));
     page.session.update(PlaybackMsg::Play);
     let first = page.play_until(|statement| kind(statement) != "NoLeader");
-    assert!(matches!(&*kind(&first.statement), "Candidate" | "Rivals"), "{first:?}");
+    assert_matches!(&*kind(&first.statement), "Candidate" | "Rivals", "{first:?}");
 }
 
 #[test]

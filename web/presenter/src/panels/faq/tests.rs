@@ -1,5 +1,7 @@
 //! Tests of the search, with the questions of the page.
 
+use std::assert_matches;
+
 use mini_raft_course::faq::{Entry, entries};
 use mini_raft_course::syllabus::Syllabus;
 use serde_json::{Map, json};
@@ -300,8 +302,8 @@ fn chinese_queries_are_ranked_by_the_same_rule() {
     ] {
         assert_eq!(rank(&search, query, id), Some(0), "{query}");
     }
-    assert!(matches!(results(&search, "什么是任期")[0], Hit::Term(term) if term.id == "term"));
-    assert!(matches!(results(&search, "第3课")[0], Hit::Lesson { number: 3, .. }));
+    assert_matches!(results(&search, "什么是任期")[0], Hit::Term(term) if term.id == "term");
+    assert_matches!(results(&search, "第3课")[0], Hit::Lesson { number: 3, .. });
     assert!(is_miss(&search, "香蕉"));
 }
 

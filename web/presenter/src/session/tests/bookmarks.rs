@@ -1,5 +1,7 @@
 //! A session that is restored from a bookmark goes on like the one that was saved.
 
+use std::assert_matches;
+
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_protocol::rng::Rng;
@@ -190,7 +192,8 @@ fn every_task_continues_and_a_shown_solution_solves_nothing() {
             play_until(&mut before, "the solution", |session| !session.player.is_playing());
             let after = reloaded(&mut before);
             assert_same(&before, &after);
-            assert!(matches!(after.standing(), Some(Standing::Met(_))) && after.progress().solved.is_empty());
+            assert_matches!(after.standing(), Some(Standing::Met(_)));
+            assert!(after.progress().solved.is_empty());
         }
     }
 }

@@ -1,5 +1,7 @@
 //! Tests of runs by hand: their moves, Undo, links and the figures of the library.
 
+use std::assert_matches;
+
 use mini_raft_course::attempt::Page;
 use mini_raft_course::authoring::LessonForm;
 use mini_raft_course::moves::Move;
@@ -318,7 +320,7 @@ fn a_typed_leader_is_in_office_and_waits() {
 
     let session = typed("12/12/12/1/1 (leader, term 3)");
     assert_eq!((logs(&session).as_str(), session.world().leader()), ("12/12/12/1/13", Some(NodeId(4))));
-    assert!(matches!(risk(session.world(), NodeId(0), EntryId::new(2, 2)), Risk::Rival(_)));
+    assert_matches!(risk(session.world(), NodeId(0), EntryId::new(2, 2)), Risk::Rival(_));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Tests of the keys that follow causes and effects.
 
+use std::assert_matches;
+
 use mini_raft_course::parts::Parts;
 use mini_raft_sim::cluster::EventKind;
 
@@ -88,7 +90,7 @@ fn selecting_a_lost_message_selects_the_event_that_dropped_it() {
     session.update(ClusterMsg::Drop(id));
     session.update(SelectionMsg::Select(Selection::Message(id)));
     let ended = session.past().event(selected_event(&session)).expect("it is remembered");
-    assert!(matches!(ended.kind, EventKind::Drop { message, .. } if message == id));
+    assert_matches!(ended.kind, EventKind::Drop { message, .. } if message == id);
 }
 
 #[test]

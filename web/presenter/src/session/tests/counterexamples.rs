@@ -1,5 +1,7 @@
 //! What the page shows of counterexamples, tested without a browser.
 
+use std::assert_matches;
+
 use mini_raft_course::counterexample::{Aim, stored};
 use mini_raft_protocol::Rule;
 
@@ -128,10 +130,7 @@ fn a_stale_read_is_the_headline_and_the_comparison_tells_both_results() {
     ] {
         let mut session = broken_without(rule, false);
         let shown = headlines(&mut session);
-        assert!(
-            matches!(&shown[..], [(words, true)] if words.contains(&format!("{old}: out of date"))),
-            "{shown:?}"
-        );
+        assert_matches!(&shown[..], [(words, true)] if words.contains(&format!("{old}: out of date")));
         session.update(CounterexampleMsg::Compare);
         let expected = format!("In the end, {reader} reads “{old}” without the rule, and “{new}” with it.");
         assert_eq!(compare_view(&session).and_then(|view| view.read), Some(expected), "{rule}");

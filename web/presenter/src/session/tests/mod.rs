@@ -64,6 +64,8 @@ mod visible_ends;
 mod visitor;
 mod writes_through_faults;
 
+use std::assert_matches;
+
 use mini_raft_course::attempt::Page;
 use mini_raft_course::progress::LessonProgress;
 use mini_raft_protocol::NodeId;
@@ -263,7 +265,7 @@ fn time_stops_while_the_user_looks_at_a_message() {
 
     session.update(PlaybackMsg::Pause);
     session.update(SelectionMsg::StepMessage(Direction::Next));
-    assert!(matches!(session.selection.current(), Selection::Message(_)));
+    assert_matches!(session.selection.current(), Selection::Message(_));
     session.update(SelectionMsg::Select(Selection::Nothing));
     assert!(!session.player.is_playing(), "it stood before");
 }

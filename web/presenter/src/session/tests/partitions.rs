@@ -1,5 +1,7 @@
 //! Cutting links, and dividing the cluster into groups.
 
+use std::assert_matches;
+
 use mini_raft_sim::servers;
 
 use super::experiments::{act, caption};
@@ -51,7 +53,7 @@ fn a_split_changes_only_the_links_across_it_and_is_one_action() {
         assert_eq!(cuts(&session).len(), 12 + kept);
         assert!(before.iter().all(|cut| cuts(&session).contains(cut)));
         let heard = session.hear();
-        assert!(matches!(&heard[..], [one] if one.starts_with("Several links break")), "{heard:?}");
+        assert_matches!(&heard[..], [one] if one.starts_with("Several links break"));
         if kept > 0 {
             assert_eq!(caption(&session), heard[0]);
         }

@@ -114,7 +114,7 @@ fn a_receiver_that_cannot_read_a_message_checks_nothing() {
     ] {
         let mut session = at_link(REPAIR);
         select(&mut session, "entries ");
-        assert!(matches!(inspector_view(&session, Parts::ALL).forecast, Some(Forecast::Checks(_))));
+        assert_matches!(inspector_view(&session, Parts::ALL).forecast, Some(Forecast::Checks(_)));
         session.update(fault);
         let on_link = |session: &PageSession| {
             let mut flights = session.world().flights();

@@ -1,5 +1,7 @@
 //! The strip hides the caption, so it closes whenever the caption has something to tell.
 
+use std::assert_matches;
+
 use super::*;
 use crate::msg::{BranchMsg, Selection};
 use crate::panels::caption::narrator::Narrator;
@@ -36,7 +38,7 @@ fn every_action_closes_the_strip_of_a_server_and_keeps_the_selection() {
         let mut session = at_link(IN_LABORATORY);
         session.update(ClusterMsg::CutBoth(1, 2));
         session.update(SelectionMsg::Select(Selection::Node(0)));
-        assert!(matches!(strip_view(&session), Some(StripView::Server(_))));
+        assert_matches!(strip_view(&session), Some(StripView::Server(_)));
         session.update(action.clone());
         assert_eq!(strip_view(&session), None, "{action:?}");
         assert_eq!(session.selection.current(), Selection::Node(0), "{action:?}");

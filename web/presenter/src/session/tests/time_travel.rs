@@ -1,5 +1,7 @@
 //! Tests of a user who goes back in time, acts there, returns, and undoes actions.
 
+use std::assert_matches;
+
 use mini_raft_sim::cluster::{Event, EventKind};
 
 use super::*;
@@ -202,10 +204,7 @@ fn the_user_can_jump_between_events_of_one_kind() {
     session.update(SelectionMsg::StepEvent(Direction::Previous));
     let event =
         session.selection.event_here(session.run()).and_then(|event| session.past().event(event).cloned());
-    assert!(matches!(
-        event.expect("there was an election").kind,
-        EventKind::Fact(_) | EventKind::Vote { .. }
-    ));
+    assert_matches!(event.expect("there was an election").kind, EventKind::Fact(_) | EventKind::Vote { .. });
     // A healthy cluster holds no elections, so that the search ends without a result.
     let stood_at = session.now();
     session.update(SelectionMsg::StepEvent(Direction::Next));

@@ -1,5 +1,7 @@
 //! Tests of the pause at a violation.
 
+use std::assert_matches;
+
 use mini_raft_sim::cluster::EventKind;
 
 use super::*;
@@ -21,7 +23,8 @@ fn the_run_stops_at_the_exact_event_and_says_why() {
     assert!(!session.player.is_playing());
     let Selection::Event(event) = session.selection.current() else { panic!("the event is selected") };
     let event = session.past().event(event).expect("it happened");
-    assert!(matches!(event.kind, EventKind::Violation(_)) && event.at == session.now());
+    assert_matches!(event.kind, EventKind::Violation(_));
+    assert_eq!(event.at, session.now());
     assert_eq!(session.notice().title, PAUSED);
     session.update(PlaybackMsg::Play);
     assert!(session.notice().title.is_empty(), "it is no longer news");

@@ -4,6 +4,8 @@ mod elections;
 mod leaderless;
 mod rules;
 
+use std::assert_matches;
+
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::cluster::{Command, EventKind, Target};
 
@@ -140,7 +142,7 @@ fn a_committed_entry_says_who_knows_it_and_where_it_is() {
         assert_eq!(value(&view, "Where it is", &format!("node-{node}")).as_deref(), Some("applied"));
     }
     let nothing = inspect(&sample, Selection::Entry { node: leader.0, index: 9 });
-    assert!(matches!(nothing.subject, Subject::Gone(_)));
+    assert_matches!(nothing.subject, Subject::Gone(_));
 }
 
 #[test]
@@ -231,7 +233,7 @@ fn a_link_shows_its_settings() {
     let values = LinkValues { latency_ms_min: 5.0, latency_ms_max: 15.0, loss: 0.0, duplicate: 0.0 };
     assert_eq!(link.sliders, Some(values));
     assert!(!inspect(&sample, Selection::Link { from: 3, to: 1 }).link.expect("settings").cut);
-    assert!(matches!(inspect(&sample, Selection::Link { from: 1, to: 1 }).subject, Subject::Gone(_)));
+    assert_matches!(inspect(&sample, Selection::Link { from: 1, to: 1 }).subject, Subject::Gone(_));
 }
 
 /// Links between real nodes have no sliders, because their settings are not known. They can be cut only in the present,
@@ -442,7 +444,7 @@ fn figure_8_at(millis: u64) -> PageSession {
 fn a_new_leader_with_older_entries_says_what_it_waits_for() {
     for moment in [93, 128] {
         let view = inspector_view(&figure_8_at(moment), Parts::ALL);
-        assert!(matches!(view.subject, Subject::Leader(_)), "{moment}: {view:?}");
+        assert_matches!(view.subject, Subject::Leader(_), "{moment}: {view:?}");
         let why = view.why.expect("its entries are not committed");
         assert!(why.question.ends_with("not committed yet?"), "{moment}: {}", why.question);
         assert!(why.answer.starts_with("It is from the old term "), "{moment}: {}", why.answer);
