@@ -6,7 +6,7 @@
 set -euo pipefail
 
 # The commit of the previous release, and the version that it prints. `make lint` fails while Cargo.toml has that version.
-previous=e477c532=0.1.11
+previous=373fd29b=0.1.12
 release=${previous%=*}
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 

@@ -1,6 +1,6 @@
 # Five nodes on Kubernetes. The StatefulSet is called "node", so its pods are node-0 to node-4, as Mini-Raft's nodes are.
 #
-#   docker build --tag mini-raft:0.1.12 .      # then bring the image to the nodes of Kubernetes, or to a registry
+#   docker build --tag mini-raft:0.1.13 .      # then bring the image to the nodes of Kubernetes, or to a registry
 #   mini-raft secret peer-secret
 #   mini-raft secret client-token
 #   kubectl create secret generic mini-raft --from-file=peer-secret --from-file=client-token
@@ -109,7 +109,7 @@ spec:
       securityContext: { runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001 }
       containers:
         - name: mini-raft
-          image: mini-raft:0.1.12
+          image: mini-raft:0.1.13
           imagePullPolicy: IfNotPresent
           args: ["node"]
           env:

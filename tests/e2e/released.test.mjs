@@ -76,7 +76,7 @@ pageTest("The storage of 5dbb19a3 opens whole, with its language and its solved 
   assert.deepEqual({ at, solved, answer }, { at: 6, solved: [0], answer: [{ choice: 0 }] });
 });
 
-for (const release of ["07cc78c8", "e477c532"]) {
+for (const release of ["07cc78c8", "e477c532", "373fd29b"]) {
   pageTest(`The storage of ${release}, which has only preferences, opens whole`, { open: false }, async ({ page, openPage }) => {
     const storage = await storageOf(release);
     await page.addInitScript((items) => {

@@ -203,7 +203,7 @@ fn links_open_with_all_their_steps_and_play() {
             } else if version.ends_with("ef1546f4") && matches!(line, 2 | 3) {
                 // The run here lacks the writes that `demo=` stands for, so it misses a message and a leader.
                 2
-            } else if ["f18b11ec", "12dad978", "4b97220c", "5381b188", "07cc78c8", "e477c532"]
+            } else if ["f18b11ec", "12dad978", "4b97220c", "5381b188", "07cc78c8", "e477c532", "373fd29b"]
                 .iter()
                 .any(|commit| version.ends_with(commit))
                 && line == 2

@@ -1,7 +1,7 @@
 //! `LOCK`, the file that keeps two processes from using the same data directory.
 //!
 //! Somebody may delete the file, so its holder also locks the directory itself. Windows and some network file systems
-//! cannot do that, and 0.1.11 does not: there, only the file counts.
+//! cannot do that: there, only the file counts.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::site::MACHINES;
 use super::{Site, Writer, manual};
-use crate::fixture::{eventually, stderr, stdout, until};
+use crate::fixture::{eventually, stdout, until};
 
 /// The old program, in the operator's directory.
 const OLD: &str = "./old-mini-raft";
@@ -202,10 +202,6 @@ fn an_old_cluster_is_updated_node_by_node_and_loses_no_write() {
     cluster.lead(0);
     cluster.update(0);
     cluster.catch_up_by_snapshot(0);
-    cluster.stop(0);
-    let downgrade = cluster.site.run(MACHINES[0], &node_command(OLD, 0));
-    assert!(!downgrade.status.success() && stderr(&downgrade).contains("found format 2"), "{downgrade:?}");
-    cluster.start(0, NEW);
     cluster.assert_works();
 
     // This one starts from a snapshot of the old program.

@@ -144,6 +144,7 @@ fn links_show_the_same_servers_at_the_same_moment() {
     assert_same_servers(released!("5381b188/links.txt"), released!("5381b188/states.json"));
     assert_same_servers(released!("07cc78c8/links.txt"), released!("07cc78c8/states.json"));
     assert_same_servers(released!("e477c532/links.txt"), released!("e477c532/states.json"));
+    assert_same_servers(released!("373fd29b/links.txt"), released!("373fd29b/states.json"));
 }
 
 fn assert_same_servers(links: &str, states: &str) {
@@ -159,7 +160,7 @@ fn assert_same_servers(links: &str, states: &str) {
         for (number, node) in opened.stage().nodes.iter().enumerate() {
             let name = format!("node-{number}");
             let mut state = json!({"node": name, "role": node.state.name(), "term": node.term});
-            // The files of 07cc78c8 and e477c532 do not say how long the logs are.
+            // The files of 07cc78c8 and later releases do not say how long the logs are.
             if expected["nodes"][number].get("last_index").is_some() {
                 state["last_index"] = node.last_index.into();
             }
