@@ -15,7 +15,7 @@ use crate::html::Tag;
 use crate::program::PROGRAM;
 
 /// The version of wasm-opt in `scripts/tools/package.json`. Older ones may lack the options that `index.html` names.
-const WASM_OPT_VERSION_MIN: u32 = 132;
+const WASM_OPT_VERSION_MIN: u32 = 134;
 
 /// Puts the program into the folder, with its JavaScript. `tag` is the program's element in `index.html`.
 pub(crate) fn add_wasm(tag: &Tag, folder: &Path, program: &Path, effort: Effort) -> Result<()> {
@@ -104,7 +104,7 @@ mod tests {
 
     #[test]
     fn an_old_or_broken_wasm_opt_is_not_used() {
-        assert!(is_recent("wasm-opt version 132 (version_132)\n"));
+        assert!(is_recent("wasm-opt version 134 (version_134)\n"));
         assert!(is_recent("wasm-opt version 140\n"));
         // The version in Debian 12.
         assert!(!is_recent("wasm-opt version 108\n"));
