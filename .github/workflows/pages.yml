@@ -20,10 +20,10 @@ jobs:
       contents: read
       pages: read
     steps:
-      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
         with:
           node-version: 26
           package-manager-cache: false
@@ -47,7 +47,7 @@ jobs:
         env:
           MINI_RAFT_CHROMIUM: /usr/bin/google-chrome
         run: make e2e E2E="$(echo tests/e2e/{essentials,smoke,first-visit,loading-animation,answer-pages,offline,packed,host-addresses,one-file}.test.mjs)"
-      - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
+      - uses: actions/upload-pages-artifact@184611a949513b20f61dfa428290541c8711cfdf # v5.0.1
         with:
           path: dist
 
@@ -78,4 +78,4 @@ jobs:
           echo "sha=$sha" >>"$GITHUB_OUTPUT"
       - id: deployment
         if: steps.newest.outputs.sha == github.sha
-        uses: actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0
+        uses: actions/deploy-pages@368f82528645a54fb793d4d04e342629a3f51346 # v5.0.1
