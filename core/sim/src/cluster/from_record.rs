@@ -313,8 +313,7 @@ impl Machine {
     }
 
     fn replay_crash(&mut self) {
-        if let Some(process) = self.process.take() {
-            self.commit_at_crash = process.node.commit_index();
+        if let Some(process) = self.take_process() {
             // A node sends no message of a term before the term is durable.
             self.disk.replay_hard_state(process.node.current_term(), process.node.voted_for());
             self.disk.lose_pending();

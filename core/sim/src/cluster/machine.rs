@@ -51,7 +51,9 @@ pub struct Machine {
     /// `None` when crashed.
     pub(super) process: Option<Box<Process>>,
     /// The commit index with which the last process ended. The next process does not know it.
-    pub(super) commit_at_crash: Index,
+    commit_at_crash: Index,
+    /// The highest of these indexes. A process may end before it has heard of any commit.
+    highest_commit_at_crash: Index,
     /// How many times the disk was wiped.
     pub(super) wipes: u64,
     /// Durable votes for which the process ended before it could report them.
@@ -124,6 +126,7 @@ impl Machine {
             disk: Disk::new(setup.seed, id, &setup.disk),
             process: None,
             commit_at_crash: Index::ZERO,
+            highest_commit_at_crash: Index::ZERO,
             wipes: 0,
             unreported_votes: Vec::new(),
             boots: 0,
@@ -162,6 +165,19 @@ impl Machine {
     /// The node's commit index; when crashed, the one that it had last.
     pub fn known_commit(&self) -> Index {
         self.node().map_or(self.commit_at_crash, |node| node.commit_index())
+    }
+
+    /// The highest commit index that any earlier process of this server had.
+    pub fn highest_commit_at_crash(&self) -> Index {
+        self.highest_commit_at_crash
+    }
+
+    /// Removes the process, if there is one, and notes its commit index.
+    pub(super) fn take_process(&mut self) -> Option<Box<Process>> {
+        let process = self.process.take()?;
+        self.commit_at_crash = process.node.commit_index();
+        self.highest_commit_at_crash = self.highest_commit_at_crash.max(self.commit_at_crash);
+        Some(process)
     }
 
     /// Whether a recording has lost track of the log and the data. Both look empty then.
@@ -286,8 +302,7 @@ impl Machine {
     /// Ends the process, if there is one. Writes that were not synced are lost, except those that
     /// [`DiskSetup::keep`](super::DiskSetup::keep) lets survive.
     pub(super) fn end(&mut self) -> Option<EndedProcess> {
-        let process = self.process.take()?;
-        self.commit_at_crash = process.node.commit_index();
+        let process = self.take_process()?;
         let survivors = self.disk.keep_unsynced_prefix();
         let lost = self.disk.first_unsynced();
         self.disk.lose_pending();
