@@ -21,7 +21,8 @@
 // |---|---|
 // | root | `data-view`: `play`, `learn` or `laboratory` |
 // | node | `data-node="node-0"`, `data-role` (`follower`, `pre-candidate`, `candidate`, `leader`, `down`, `paused`), `data-term`, `data-commit`, `data-last-index` |
-// | link | `data-link="node-0:node-1"`, `data-cut` |
+// | link | `data-link="node-0:node-1"`, `data-cut`; `data-led` while a leader leads over it |
+// | a write that a server has, and does not know to be committed | `data-copy="node-0"` |
 // | message | `data-message` (its id), `data-kind`, `data-from`, `data-to`, `data-motion`: `flying`, `held`, `lost` |
 // | log entry: each of the last 40 indexes, even in a fold, and older ones that are unfolded | `data-log="node-0:7"`, `data-term`, `data-state`: `unsynced`, `appended`, `committed`, `applied`; in a message log `known`, `inferred`, `unknown` |
 // | key in a state machine | `data-kv="node-0:city"` |

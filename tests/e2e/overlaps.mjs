@@ -24,7 +24,7 @@ export function overlaps() {
   const [servers, buttons] = [".node-body", ".power"].map((selector) => all(selector).map((it) => shape(it, { radius: Infinity })));
   const crowns = all(".node-crown").map((it) => shape(it, { radius: 4 }));
   const words = all(":is(.nodes, .pictures) text").map((it) => shape(it, { inset: 0.22 }));
-  const badges = all(":is([data-picture=tag], [data-picture=count]) > :first-child").map((it) => shape(it, { radius: 9 }));
+  const badges = all(":is([data-picture=tag], [data-picture=count], [data-picture=copy]) > :first-child").map((it) => shape(it, { radius: 9 }));
   const boxes = all(".client-box, .person").map((it) => shape(it, { radius: 8 }));
   const waiting = all(".waiting rect[rx]").map((it) => shape(it, { radius: Infinity }));
   const border = all(".crack").flatMap((path) => {

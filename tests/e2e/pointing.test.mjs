@@ -47,10 +47,11 @@ async function pointAt(page, point) {
   return page.evaluate(({ x, y }) => {
     const width = (lane) => parseFloat(getComputedStyle(lane.querySelector(".lane-line")).strokeWidth);
     const lanes = [...document.querySelectorAll("[data-link]")];
-    const usual = Math.min(...lanes.map(width));
+    // The links of a leader are thicker anyway.
+    const usual = (lane) => Math.min(...lanes.filter((other) => other.dataset.led === lane.dataset.led).map(width));
     const element = document.elementFromPoint(x, y);
     return {
-      lanes: lanes.filter((lane) => width(lane) > usual).map((lane) => lane.dataset.link).sort(),
+      lanes: lanes.filter((lane) => width(lane) > usual(lane)).map((lane) => lane.dataset.link).sort(),
       cursor: getComputedStyle(element).cursor,
       tooltip: element.closest("[title]")?.title,
     };

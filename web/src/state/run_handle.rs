@@ -107,6 +107,11 @@ impl RunHandle {
         value
     }
 
+    /// Reads the session once. The caller does not run again when that changes.
+    pub fn peek<T>(self, of: impl FnOnce(&PageSession) -> T) -> T {
+        self.session.with_value(of)
+    }
+
     /// Changes the session. Views are updated only by [`RunHandle::refresh`].
     pub(crate) fn update<T>(self, change: impl FnOnce(&mut PageSession) -> T) -> T {
         self.session.try_update_value(change).expect("the session lives as long as the page")

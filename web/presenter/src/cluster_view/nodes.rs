@@ -47,8 +47,6 @@ pub struct NodeView {
     pub is_deposed: bool,
     /// Whether it waits for a write to its disk.
     pub waits_for_disk: bool,
-    /// Whether its election timer runs.
-    pub has_timer: bool,
     /// Whether it is not a member, and starts no elections.
     pub is_idle: bool,
     pub selected: bool,
@@ -173,7 +171,6 @@ pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> No
             ..NodeView::default()
         };
     };
-    let is_idle = is_idle_outsider(world, node);
     NodeView {
         node: number,
         state: match machine.status() {
@@ -187,8 +184,7 @@ pub(crate) fn node_view(world: &World, machine: &Machine, is_record: bool) -> No
         is_untracked: machine.is_untracked(),
         is_deposed: is_deposed(world, node),
         waits_for_disk: node.waits_for_disk(),
-        has_timer: node.election_timer().is_some() && !is_idle,
-        is_idle,
+        is_idle: is_idle_outsider(world, node),
         member,
         names,
         ..NodeView::default()

@@ -50,7 +50,7 @@ const USUAL_NODES: u32 = 5;
 /// The size of the words in a node can grow to this, in units of the drawing, while the node shrinks.
 const NODE_FONT_MAX: f64 = 26.0;
 /// How far below the centre of a node its badge begins, in units of the drawing.
-const BADGE_TOP: f64 = 39.0;
+const BADGE_TOP: f64 = 36.0;
 /// The height of a badge with two rows, before [`Geometry::text_scale`].
 pub const BADGE_HEIGHT: f64 = 30.0;
 /// The width of a badge in units of the drawing, and its least width in pixels.
@@ -193,7 +193,12 @@ impl Geometry {
 
     /// The size of the small words in a node, in the units of its drawing. They shrink only when they fill the node.
     pub fn node_font(&self) -> f64 {
-        (FONT_MIN / self.scale).clamp(TEXT_SIZE, NODE_FONT_MAX)
+        self.legible_font().clamp(TEXT_SIZE, NODE_FONT_MAX)
+    }
+
+    /// The smallest font that can be read, in the same units.
+    pub(crate) fn legible_font(&self) -> f64 {
+        FONT_MIN / self.scale
     }
 
     pub fn node(&self, node: u32) -> Point {

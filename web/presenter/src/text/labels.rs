@@ -70,8 +70,13 @@ pub(crate) fn written_value(world: &World, names: &Names, payload: &NetworkPaylo
         }
         NetworkPayload::Reply { .. } => return None,
     };
+    value_alone(names, request, &op)
+}
+
+/// Returns the value of a Set, unless it is blank. Any other operation would be misread without its whole words.
+pub(crate) fn value_alone(names: &Names, request: u64, op: &Op) -> Option<String> {
     let Op::Set { value, .. } = op else { return None };
-    (!value.trim().is_empty()).then(|| names.request(request, fitted(&value, VALUE_WIDTH_MAX)))
+    (!value.trim().is_empty()).then(|| names.request(request, fitted(value, VALUE_WIDTH_MAX)))
 }
 
 /// Returns what an entry changes: `city = Oslo`. A no-op changes nothing, and has no words.

@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 use mini_raft_presenter::graphics::entry::{EntryView, Mark};
+use mini_raft_presenter::graphics::plane::Point;
 use mini_raft_presenter::panels::help::strings::Sample;
-use mini_raft_presenter::panels::stage::badge::sample_badge;
+use mini_raft_presenter::panels::stage::badge::{sample_badge, sample_copy};
 use mini_raft_presenter::panels::stage::shapes;
 use mini_raft_presenter::stage_layout::messages_in_flight::{EntryLook, MessageShape};
 
@@ -17,6 +18,8 @@ const BADGE_WIDTH_MAX: f64 = 86.0;
 /// The distance between the centres of two servers, and of two messages.
 const SERVER_DISTANCE: f64 = 42.0;
 const MESSAGE_DISTANCE: f64 = 30.0;
+/// The direction in which a row of messages has room for their noses.
+const UPWARDS: Point = Point { x: 0.0, y: -1.0 };
 
 const VALUES: &str = r#"<g class="node-text"><text class="node-value" x="-27">7</text><g data-agreement="behind"><text class="node-value">6</text></g><g data-agreement="disagrees"><text class="node-value" x="27">9</text></g></g>"#;
 const TINT: &str = r#"<g class="pictures"><path class="tint" d="M-44 -22H14L2 22H-44z"/><path class="crack" d="M14 -22L2 22"/></g>"#;
@@ -32,6 +35,10 @@ pub(super) fn draw(sample: Sample) -> AnyView {
         Sample::Values => markup(VALUES.to_owned()),
         Sample::Count => badge(1),
         Sample::TwoCounts => badge(2),
+        Sample::Copy => {
+            sheet(view! { <g class="pictures">{picture(sample_copy(BADGE_WIDTH_MAX))}</g> }.into_any())
+        }
+        Sample::LedLink => markup(format!(r#"<g class="link-line" data-hue="1">{}</g>"#, lane("", 0))),
         Sample::Tint => markup(TINT.to_owned()),
         Sample::CutLink => markup(format!(r#"<g class="link-line">{}</g>"#, lane("data-broken", 0))),
         Sample::OneWayCut => {
@@ -84,10 +91,9 @@ fn x_in_row(position: usize, count: usize, distance: f64) -> f64 {
 
 /// Draws a server for each value of `data-shape`.
 fn servers(states: &[&'static str], sample: Sample) -> AnyView {
-    let has_timer = sample == Sample::Timer;
     let server = |(position, state): (usize, &&'static str)| {
         let x = x_in_row(position, states.len(), SERVER_DISTANCE);
-        let timer = has_timer.then(|| {
+        let timer = (sample == Sample::Timer).then(|| {
             // Three quarters of the ring, which end at its top.
             let arc = format!("M{TIMER_RADIUS} 0A{TIMER_RADIUS} {TIMER_RADIUS} 0 1 1 0 -{TIMER_RADIUS}");
             view! { <path class="sample-timer" stroke-width=2.0 * TIMER_WIDTH d=arc></path> }
@@ -98,7 +104,6 @@ fn servers(states: &[&'static str], sample: Sample) -> AnyView {
                     class="node"
                     data-hue="1"
                     data-shape=*state
-                    data-timer=has_timer.to_string()
                     data-deposed=(sample == Sample::OldLeader).then_some("true")
                 >
                     {node_shapes()}
@@ -126,7 +131,8 @@ fn messages(row: &[MessageShape]) -> AnyView {
     for (position, shape) in row.iter().enumerate() {
         let x = x_in_row(position, row.len(), MESSAGE_DISTANCE);
         all += &format!(
-            r#"<g class="message" data-hue="1" transform="translate({x})">{}</g>"#,
+            r#"<g class="message" data-hue="1" transform="translate({x} 4)">{}{}</g>"#,
+            shapes::draw_nose(shape, UPWARDS),
             shapes::draw(shape)
         );
     }

@@ -6,7 +6,7 @@
 //! picture is a *sprite*: it is painted once, in the style of the element, and then copied.
 //!
 //! A message is drawn as a *label* or *pill*, with its words, or as a *mark*, a small shape without words. While time
-//! stands still, `Placer` finds room for the labels, and arrows show where the messages are going.
+//! stands still, `Placer` finds room for the labels. A *nose* shows where a message is going.
 
 use leptos::prelude::*;
 use mini_raft_course::parts::{Part, Parts};
@@ -32,10 +32,8 @@ use crate::state::{Dispatcher, use_dispatcher};
 /// size. Moving hundreds at once would take the browser half of a frame.
 const BATCH: usize = 24;
 const FRAMES_BETWEEN_BATCHES: u64 = 8;
-/// With more messages than this, arrows would hide the links, and only labels have one.
-const ARROWS_MAX: usize = 30;
-/// The room for an arrow, before scaling.
-const ARROW_SIZE: f64 = 17.0;
+/// With more messages than this, noses would hide the links, and only labels have one.
+const NOSES_MAX: usize = 30;
 /// With more messages than this, building all their elements and sprites in one frame would freeze the page.
 const BUILT_AT_ONCE_MAX: usize = 100;
 /// The number of elements that a frame then builds, and the number of sprites. The others follow in the next frames.
@@ -165,7 +163,6 @@ impl Animation {
         let mut placer = (!is_playing).then(|| self.placer(geometry));
         let scale = geometry.text_scale();
         let mut pictures = Vec::new();
-        let mut arrows = Vec::new();
         for flight in flights {
             let Ok(slot) = self.find(flight.id) else { continue };
             let shown = &mut self.shown[slot];
@@ -178,15 +175,6 @@ impl Animation {
                 (None, Some((pill, at))) => (pill.clone(), at),
                 (None, None) => (style.shape.clone(), flight.at),
             };
-            let has_label = shape.has_words();
-
-            // While time is stopped, no movement shows where a message is going, so it gets an arrow.
-            let goes_on = !flight.is_quiet && flight.motion != Motion::Lost;
-            if !is_playing && goes_on && (has_label || flights.len() <= ARROWS_MAX) {
-                let (width, height) = size_of_shape(&shape, scale);
-                arrows.push((Rectangle { centre: at, width, height }, flight.heading));
-            }
-
             let is_selected = selected == Some(flight.id);
             let has_changed = update_element(shown, shape, flight.motion, is_selected);
             if has_changed || !is_playing || is_selected || targets.must_move(slot, flight.motion) {
@@ -217,8 +205,9 @@ impl Animation {
                 shown.is_sprite_outdated = false;
             }
             let Some(sprite) = &shown.sprite else { continue };
-            if let Some(heading) = self.moving_labels.heading(flight.id) {
-                canvas.draw_trail(geometry, sprite, at, heading, hue);
+            if !flight.is_quiet && (has_label || flights.len() <= NOSES_MAX) {
+                let heading = self.moving_labels.heading(flight.id).unwrap_or(flight.heading);
+                canvas.draw_nose(shown.body.nose(heading), at, hue);
             }
             // On a canvas, later drawings cover earlier ones. So only plain marks are drawn now, and the rest waits.
             if selected == Some(flight.id) || flight.motion == Motion::Held {
@@ -233,12 +222,6 @@ impl Animation {
         }
         if paints_left == 0 {
             self.dispatcher.wake();
-        }
-        // The arrows are placed last, so that they can avoid every label.
-        if let Some(placer) = placer {
-            for (message, heading) in arrows {
-                canvas.draw_arrow(placer.labels.place_arrow(message, heading, ARROW_SIZE * scale), heading);
-            }
         }
         self.draw_upper_layers(&pills, &on_top, is_playing);
     }

@@ -7,24 +7,20 @@ use std::rc::Rc;
 use leptos::prelude::*;
 use mini_raft_presenter::graphics::plane::{Point, Rectangle};
 use mini_raft_presenter::graphics::term_colour::HUES;
-use mini_raft_presenter::panels::stage::shapes::{ARROW, PILL_HEIGHT, reach};
+use mini_raft_presenter::panels::stage::shapes::reach;
 use mini_raft_presenter::panels::stage::timers::TimerRing;
 use mini_raft_presenter::stage_layout::geometry::Geometry;
 use mini_raft_presenter::stage_layout::messages_in_flight::MessageShape;
-use web_sys::{Element, HtmlCanvasElement, Path2d};
+use web_sys::{Element, HtmlCanvasElement};
 
 use super::sprite::{Surface, paint};
+use crate::browser::set_attribute;
 
 /// The id of the canvas element.
 pub(super) const CANVAS: &str = "animation";
 /// The radius and the width of a timer's ring, in the units of a node's drawing.
-pub const TIMER_RADIUS: f64 = 51.5;
-pub const TIMER_WIDTH: f64 = 5.0;
-/// The length and the width of the trail behind a label, before scaling.
-const TRAIL_LENGTH: f64 = 18.0;
-const TRAIL_WIDTH: f64 = 4.0;
-const TRAIL_OPACITY: f64 = 0.45;
-const ARROW_LINE_WIDTH: f64 = 1.8;
+pub const TIMER_RADIUS: f64 = 52.0;
+pub const TIMER_WIDTH: f64 = 4.5;
 /// The opacity of a message that nobody will get.
 const FAINT_OPACITY: f64 = 0.35;
 /// Maximum number of cached pictures of messages. The messages of clients contain text, so their pictures differ.
@@ -40,11 +36,15 @@ pub(super) struct Canvas {
     /// The number of device pixels per CSS pixel.
     density: f64,
     scale: f64,
-    /// The colours of terms, indexed by hue. The last one is grey.
-    colours: Vec<String>,
-    /// The colour of the page's text.
-    ink: String,
+    /// The colours of terms, indexed by hue. The last ones are for what has no term.
+    colours: Vec<Colours>,
     sprites: Vec<(MessageShape, Option<u8>, Sprite)>,
+}
+
+#[derive(Debug)]
+struct Colours {
+    timer: String,
+    nose: String,
 }
 
 impl Canvas {
@@ -55,7 +55,6 @@ impl Canvas {
             density: 0.0,
             scale: 0.0,
             colours: Vec::new(),
-            ink: String::new(),
             sprites: Vec::new(),
         })
     }
@@ -80,8 +79,7 @@ impl Canvas {
         }
         self.density = density;
         self.scale = scale;
-        self.colours = (0..=HUES).map(|hue| colour_of_hue(element, hue)).collect();
-        self.ink = element.parent_element().as_ref().map(colour_of).unwrap_or_default();
+        self.colours = (0..=HUES).map(|hue| colours_of_hue(element, hue)).collect();
         self.sprites.clear();
         true
     }
@@ -140,52 +138,23 @@ impl Canvas {
         self.surface.context.set_global_alpha(1.0);
     }
 
-    /// Draws the arrow that shows where a stopped message goes.
-    pub(super) fn draw_arrow(&self, at: Point, heading: Point) {
-        let Ok(path) = Path2d::new_with_path_string(ARROW) else { return };
-        let context = &self.surface.context;
-        let zoom = self.scale * self.density;
-        context.save();
-        let _ = context.translate(at.x * self.density, at.y * self.density);
-        let _ = context.rotate(heading.y.atan2(heading.x));
-        let _ = context.scale(zoom, zoom);
-        context.set_stroke_style_str(&self.ink);
-        context.set_line_width(ARROW_LINE_WIDTH);
-        context.set_line_cap("round");
-        context.stroke_with_path(&path);
-        context.restore();
-    }
-
-    /// Draws a short line behind a moving label, which shows its direction, unless it would end in a server.
-    pub(super) fn draw_trail(
-        &self,
-        geometry: &Geometry,
-        label: &Sprite,
-        at: Point,
-        heading: Point,
-        hue: Option<u8>,
-    ) {
-        let half_width = f64::from(label.width()) / self.density / 2.0;
-        let half_height = PILL_HEIGHT * self.scale / 2.0;
-        // The trail leaves the label through its side, or through its top or bottom, whichever it reaches first.
-        let centre_to_edge = (half_width / heading.x.abs()).min(half_height / heading.y.abs());
-        let end = at.moved(heading, -centre_to_edge - TRAIL_LENGTH * self.scale);
-        if (0..geometry.nodes).any(|node| end.distance(geometry.node(node)) < geometry.node_reach()) {
-            return;
-        }
+    /// Draws the nose of the message with this centre. The corners are in the units of the message's shape.
+    pub(super) fn draw_nose(&self, corners: [Point; 3], at: Point, hue: Option<u8>) {
         let context = &self.surface.context;
         context.begin_path();
-        context.move_to(at.x * self.density, at.y * self.density);
-        context.line_to(end.x * self.density, end.y * self.density);
-        context.set_global_alpha(TRAIL_OPACITY);
-        self.stroke(hue.unwrap_or(HUES), TRAIL_WIDTH * self.scale);
-        context.set_global_alpha(1.0);
+        for corner in corners {
+            let Point { x, y } = at.moved(corner, self.scale);
+            context.line_to(x * self.density, y * self.density);
+        }
+        context.set_fill_style_str(&self.colours[usize::from(hue.unwrap_or(HUES))].nose);
+        context.fill();
     }
 
     /// Draws each election timer as an arc around its server. `timer.left` is the fraction of the timeout that remains.
     pub(super) fn draw_timers(&self, geometry: &Geometry, timers: impl Iterator<Item = TimerRing>) {
         let context = &self.surface.context;
         let radius = TIMER_RADIUS * geometry.scale * self.density;
+        context.set_line_width(TIMER_WIDTH * geometry.scale * self.density);
         for timer in timers {
             let Some(hue) = timer.hue else { continue };
             // The ring shrinks clockwise towards the top, so its last piece is on the left, where no power button hides it.
@@ -193,7 +162,8 @@ impl Canvas {
             let start = -FRAC_PI_2 - TAU * timer.left;
             context.begin_path();
             let _ = context.arc(at.x * self.density, at.y * self.density, radius, start, -FRAC_PI_2);
-            self.stroke(hue, TIMER_WIDTH * geometry.scale);
+            context.set_stroke_style_str(&self.colours[usize::from(hue)].timer);
+            context.stroke();
         }
     }
 
@@ -203,21 +173,13 @@ impl Canvas {
             [area.centre.x, area.centre.y, area.width, area.height].map(|length| length * self.density);
         self.surface.context.clear_rect(x - width / 2.0, y - height / 2.0, width, height);
     }
-
-    fn stroke(&self, hue: u8, width: f64) {
-        let context = &self.surface.context;
-        context.set_stroke_style_str(&self.colours[usize::from(hue)]);
-        context.set_line_width(width * self.density);
-        context.stroke();
-    }
 }
 
-fn colour_of_hue(element: &Element, hue: u8) -> String {
-    let _ = element.set_attribute("data-hue", &hue.to_string());
-    colour_of(element)
-}
-
-fn colour_of(element: &Element) -> String {
+/// Reads the colours that the style sheet gives the canvas while it has this hue.
+fn colours_of_hue(element: &Element, hue: u8) -> Colours {
+    set_attribute(element, "data-hue", (hue < HUES).then(|| hue.to_string()).as_deref());
     let style = window().get_computed_style(element).ok().flatten();
-    style.and_then(|style| style.get_property_value("color").ok()).unwrap_or_default()
+    let read =
+        |name| style.as_ref().and_then(|style| style.get_property_value(name).ok()).unwrap_or_default();
+    Colours { timer: read("stroke"), nose: read("fill") }
 }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::graphics::plane::Point;
 use mini_raft_presenter::msg::Selection;
-use mini_raft_presenter::panels::stage::shapes::draw;
+use mini_raft_presenter::panels::stage::shapes::{Body, draw};
 use mini_raft_presenter::stage_layout::messages_in_flight::{MessageShape, MessageStyle, Motion};
 use web_sys::{Element, MouseEvent};
 
@@ -57,6 +57,7 @@ pub(super) struct MessageElement {
     pub(super) style: Option<MessageStyle>,
     /// The shape in the element: the message's mark, or a pill with its words.
     pub(super) shape: Option<MessageShape>,
+    pub(super) body: Body,
     /// The picture of the message for the canvas, or `None` until it is painted.
     pub(super) sprite: Option<Sprite>,
     /// Whether the picture has another scale than the stage. It is drawn until the new one is painted.
@@ -82,6 +83,7 @@ impl MessageElement {
             id: 0,
             element,
             shape: None,
+            body: Body::default(),
             style: None,
             sprite: None,
             is_sprite_outdated: false,
@@ -124,6 +126,7 @@ impl MessageElement {
         {
             text.set_text_content(Some(words));
         }
+        self.body = Body::of(&shape);
         self.shape = Some(shape);
         self.sprite = None;
         true

@@ -30,8 +30,8 @@ use crate::ui::{For, Press, Show, named, node_name, pressable};
 const TINY: f64 = 0.52;
 /// The radii of a node's circles, in the units of its drawing.
 const HALO_RADIUS: i32 = 59;
-const BODY_RADIUS: i32 = 49;
-const DISK_RADIUS: i32 = 46;
+const SHADOW_RADIUS: i32 = 54;
+const INNER_RADIUS: i32 = 47;
 const TICK_RADIUS: i32 = 17;
 
 #[component]
@@ -54,7 +54,6 @@ pub(super) fn Nodes(stage: Signal<StageView>, scene: Signal<Scene>) -> impl Into
             class="nodes"
             style=("--small", move || format!("{:.1}px", geometry.read().node_font()))
             data-tiny=move || (geometry.read().scale < TINY).to_string()
-            data-timers=move || shared.shows(Part::Timers).to_string()
         >
             <For each=move || 0..count.get() key=|node| *node let:node>
                 {
@@ -167,7 +166,6 @@ fn Button(stage: Signal<StageView>, view: Signal<NodeView>, face: Signal<Face>, 
             data-last-index=move || stage.read().nodes.get(node as usize).map(|view| view.last_index)
             data-hue=move || view.read().hue()
             data-disk=move || (view.read().waits_for_disk && shared.shows(Part::Laboratory)).to_string()
-            data-timer=move || view.read().has_timer.to_string()
             data-votes=move || (view.read().member == MemberKind::Voter).to_string()
             aria-label=move || view.read().button_name(&shown_name()) + &what_if.read().spoken()
             aria-description=move || face.read().sentence()
@@ -189,11 +187,12 @@ fn Button(stage: Signal<StageView>, view: Signal<NodeView>, face: Signal<Face>, 
 /// All shapes that a node can have. The legend draws them too.
 pub fn node_shapes() -> AnyView {
     view! {
+        <circle class="node-shadow" r=SHADOW_RADIUS></circle>
         <circle class="node-halo" r=HALO_RADIUS></circle>
-        <circle class="node-track" r=TIMER_RADIUS></circle>
-        <circle class="node-body" r=BODY_RADIUS></circle>
-        <circle class="node-hatch" r=BODY_RADIUS></circle>
-        <circle class="node-disk" r=DISK_RADIUS></circle>
+        <circle class="node-body" r=TIMER_RADIUS></circle>
+        <circle class="node-hatch" r=TIMER_RADIUS></circle>
+        <circle class="node-disk" r=INNER_RADIUS></circle>
+        <circle class="node-dashes" r=INNER_RADIUS></circle>
         <path class="node-crown" d=CROWN></path>
         // The braces keep Leptos from treating a path as constant, which would put it into an additional group.
         <path class="node-bars" d={"M-4.5 -37v13M4.5 -37v13"}></path>
@@ -275,9 +274,8 @@ fn Words(view: Signal<NodeView>, face: Signal<Face>, node: u32, geometry: Signal
     let has_role_below = move || word.read().is_some() && has_value.get() && is_large();
     let has_middle = move || word.read().is_some() && !has_value.get();
     let has_last = move || has_role_below() || term.read().is_some();
-    let font = move || geometry.read().node_font();
-    // SVG text does not wrap, so a long line is narrowed to fit into the node.
-    let middle_scale = move || word.get().map(|word| format!("{:.2} 1", role_scale(word, font())));
+    // SVG text does not wrap, so a long line shrinks to fit into the node.
+    let middle_scale = move || word.get().map(|word| role_scale(word, &geometry.read()));
     let dot = move || term.read().is_some().then_some(" · ");
     let last_scale = move || {
         let role = word.get();
@@ -287,7 +285,7 @@ fn Words(view: Signal<NodeView>, face: Signal<Face>, node: u32, geometry: Signal
             Some(role) if has_role_below() => format!("{role}{separator}{term}"),
             _ => term,
         };
-        format!("{:.2} 1", last_line_scale(&words, font()))
+        last_line_scale(&words, &geometry.read())
     };
     view! {
         <g

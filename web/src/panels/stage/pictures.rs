@@ -41,6 +41,7 @@ pub fn picture(picture: Picture) -> impl IntoView {
             aria-label=sentence
             data-picture=picture.kind.name()
             data-client=picture.client
+            data-copy=picture.copy_of.map(|server| server.to_string())
             data-hue=picture.hue
             transform=picture.transform
         >

@@ -1,15 +1,17 @@
-//! The short motions that show where a count has changed. They are not part of the stage's SVG, because the browser would
+//! The short motions that show what has changed in a badge. They are not part of the stage's SVG, because the browser would
 //! lay that out and paint it in each of their frames.
 
 use leptos::prelude::*;
-use mini_raft_presenter::panels::stage::badge::{Badge, Pulse, pulses};
+use mini_raft_presenter::panels::stage::badge::Badge;
+use mini_raft_presenter::panels::stage::pulses::{Pulse, pulses};
 
 use super::power::percent;
-use crate::state::{deduplicated, effect, use_shared};
+use crate::state::{deduplicated, effect, use_run, use_shared};
 use crate::ui::For;
 
 #[component]
 pub(super) fn Pulses(badges: Memo<Vec<Badge>>) -> impl IntoView {
+    let run = use_run();
     let shared = use_shared();
     let size = deduplicated(move || shared.scene.with(|scene| (scene.geometry.width, scene.geometry.height)));
     let running = RwSignal::new(Vec::new());
@@ -18,7 +20,7 @@ pub(super) fn Pulses(badges: Memo<Vec<Badge>>) -> impl IntoView {
     effect(move || {
         let badges = badges.get();
         if shared.animates_changes.get_untracked() {
-            let new = pulses(&badges, &before, &shared.scene.read_untracked().geometry);
+            let new = run.peek(|session| pulses(session, &badges, &before));
             if !new.is_empty() {
                 running.write().extend(new.into_iter().zip(&mut ids));
             }

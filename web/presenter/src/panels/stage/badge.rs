@@ -1,22 +1,26 @@
 //! Builds and draws the *badge*, the small box of at most two rows on the lower edge of a server.
 //!
-//! A badge shows either counts or tags, never both. A *count* is the server's progress towards a majority, as a dot for
+//! A badge shows counts, or else tags, or else the server's [copy](super::copies) of a write. A *count* is the server's progress towards a majority, as a dot for
 //! each voter and a line after as many as are needed: `●●○|○○`. Votes are diamonds, and a count that does not fit
-//! becomes `2/5`. A *tag* is a few words, such as "stepped down". Counts come first, except that the answers of *What
-//! if …*, which the user has asked for, replace them.
+//! becomes `2/5`. A *tag* is a few words, such as "stepped down". The answers of *What if …*, which the user has
+//! asked for, replace them all.
 //!
-//! When a count begins or gains an answer, `pulses` says where the page should play a short animation.
+//! If a leader's one row of dots counts its copy, the dots lie in that copy, so that they say what they count. They
+//! stand after its words, or else below them.
 
 use mini_raft_course::parts::{Part, Parts};
-use mini_raft_protocol::{NodeId, Term};
+use mini_raft_protocol::{EntryId, NodeId, Term};
 
+use super::copies::CopyView;
 use super::drawing::polygon;
 use super::figure::{BASELINE, Figure, Picture, PictureKind, Tone, WRAP_RATIO, rows_below_middle, transform};
 use super::scene::Scene;
+use super::shapes::BOX_CORNER_RADIUS;
 use crate::analysis::tally::{Answer, Count, Subject, Voters};
 use crate::cluster_view::nodes::NodeView;
 use crate::graphics::node_state::NodeState;
 use crate::graphics::plane::{Point, Rectangle};
+use crate::graphics::term_colour::hue;
 use crate::graphics::text_width::{text_width, wrapped};
 use crate::panels::what_if::strings;
 use crate::panels::what_if::view::{Chance, WhatIfView};
@@ -35,6 +39,8 @@ const PADDING: f64 = 5.0;
 const WORDS_MARGIN: f64 = 4.0;
 /// How much of the padding long words may take, on both sides together. On a phone, "stepped down" needs it.
 const WORDS_OVERHANG: f64 = 2.0;
+/// The least room for a dot that stands beside the words of a copy.
+const DOT_WIDTH_IN_COPY_MIN: f64 = 10.5;
 
 /// The sign ≠ as a path, because some fonts put its stroke beside the bars.
 const UNEQUAL_SIGN: &str = "h10m0 4h-10m2.5 3.5l5 -11";
@@ -83,11 +89,13 @@ pub struct Row {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Badge {
-    node: u32,
-    hue: Option<u8>,
+    pub(super) node: u32,
+    pub(super) hue: Option<u8>,
     pub(super) counts: Vec<Row>,
     /// Empty if it has a count.
     pub(super) tags: Vec<Tag>,
+    /// `None` if it has tags, or counts anything else.
+    pub(super) copy: Option<CopyView>,
 }
 
 impl Tag {
@@ -144,42 +152,11 @@ pub fn badges(scene: &Scene, nodes: &[NodeView], what_if: &WhatIfView, parts: Pa
         .collect()
 }
 
-/// A short motion that shows where a count has changed.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Pulse {
-    /// `badge` for a count that has begun, and `diamond` or `dot` for an answer.
-    pub shape: &'static str,
-    pub area: Rectangle,
-    pub hue: Option<u8>,
-}
-
-/// Returns a pulse for each count that has begun since the stage had the badges `before`, and for each new answer.
-pub fn pulses(badges: &[Badge], before: &[Badge], geometry: &Geometry) -> Vec<Pulse> {
-    let mut pulses = Vec::new();
-    for badge in badges.iter().filter(|badge| !badge.counts.is_empty()) {
-        let Some(old) = before.iter().find(|old| old.has_same_count(badge)) else {
-            let (_, area) = badge.draw(geometry);
-            pulses.push(Pulse { shape: "badge", area, hue: badge.hue });
-            continue;
-        };
-        for (position, (row, old_row)) in badge.counts.iter().zip(&old.counts).enumerate() {
-            let shape = if row.subject.is_election() { "diamond" } else { "dot" };
-            let new_dots = old_row.count.arrived() + 1..=row.count.arrived();
-            let areas = new_dots.filter_map(|number| badge.dot_area(geometry, position, number));
-            pulses.extend(areas.map(|area| Pulse { shape, area, hue: badge.hue }));
-        }
-    }
-    pulses
-}
-
-/// Returns the area that a server's badge takes if it has one row of dots.
-pub(super) fn count_area(geometry: &Geometry, node: u32) -> Rectangle {
+/// Returns the area that a server's badge may take with one row.
+pub(super) fn row_area(geometry: &Geometry, node: u32) -> Rectangle {
     let place = geometry.badge(node);
-    let scale = geometry.text_scale();
-    let width = DOT_WIDTH_MAX * f64::from(geometry.nodes) + THRESHOLD_WIDTH + 2.0 * PADDING;
-    let height = ONE_ROW_BADGE_HEIGHT * scale;
-    let centre = Point { y: place.top() + height / 2.0, ..place.centre };
-    Rectangle { centre, width: place.width.min(width * scale), height }
+    let height = ONE_ROW_BADGE_HEIGHT * geometry.text_scale();
+    Rectangle { centre: Point { y: place.top() + height / 2.0, ..place.centre }, height, ..place }
 }
 
 /// Returns a badge for the legend, with one or two rows of three voters. One voter of each has answered.
@@ -192,8 +169,16 @@ pub fn sample_badge(rows: usize, width_max: f64) -> Picture {
         term: None,
     };
     let counts = sets.iter().map(row).collect();
-    let badge = Badge { node: 0, hue: Some(1), counts, tags: Vec::new() };
+    let badge = Badge { node: 0, hue: Some(1), counts, tags: Vec::new(), copy: None };
     badge.draw_at_origin(width_max).0
+}
+
+/// Returns a copy for the legend.
+pub fn sample_copy(width_max: f64) -> Picture {
+    let copy = CopyView { entry: EntryId::new(1, 1), words: "Oslo".to_owned(), ..CopyView::default() };
+    let badge = Badge { node: 0, hue: None, counts: Vec::new(), tags: Vec::new(), copy: Some(copy) };
+    // Scripts must not take it for the copy of a server.
+    Picture { copy_of: None, ..badge.draw_at_origin(width_max).0 }
 }
 
 /// Returns the badge of one server, or `None` if it would be empty.
@@ -210,10 +195,15 @@ fn badge(scene: &Scene, view: &NodeView, what_if: &WhatIfView, parts: Parts) -> 
             tags.push(Tag::new(words, Tone::Quiet));
         }
     }
-    if tags.is_empty() && counts.is_empty() {
+    let copy = face.copy.filter(|copy| match &counts[..] {
+        [] => tags.is_empty(),
+        [row] => row.subject == Subject::Open(copy.entry),
+        _ => false,
+    });
+    if tags.is_empty() && counts.is_empty() && copy.is_none() {
         return None;
     }
-    Some(Badge { node: view.node, hue: view.hue(), counts, tags })
+    Some(Badge { node: view.node, hue: view.hue(), counts, tags, copy })
 }
 
 /// Returns the answers of *What if* for a server: whether it could win, and what would be lost.
@@ -258,7 +248,7 @@ impl Badge {
         (picture, Rectangle { centre, width: width * scale, height: height * scale })
     }
 
-    fn has_same_count(&self, other: &Badge) -> bool {
+    pub(super) fn has_same_count(&self, other: &Badge) -> bool {
         let rows = self.counts.first().zip(other.counts.first());
         self.node == other.node
             && self.hue == other.hue
@@ -266,66 +256,95 @@ impl Badge {
     }
 
     /// Returns the area of a dot on the stage, counted from 1, unless its row has only digits.
-    fn dot_area(&self, geometry: &Geometry, row: usize, number: usize) -> Option<Rectangle> {
+    pub(super) fn dot_area(&self, geometry: &Geometry, row: usize, number: usize) -> Option<Rectangle> {
         let scale = geometry.text_scale();
         let room = geometry.badge(self.node).width / scale - 2.0 * PADDING;
-        let dots = Dots::of(&self.counts[row].count, self.indent(), room)?;
-        let offset =
-            Point { x: dots.middle(number), y: ROW_HEIGHT * rows_below_middle(row, self.counts.len()) };
+        let dots = Dots::of(&self.counts[row].count, self.indent(room), room)?;
+        let lines = self.lines(room).len();
+        let y = ROW_HEIGHT * rows_below_middle(lines + row, lines + self.counts.len());
         let (_, badge) = self.draw(geometry);
-        Some(Rectangle::around(badge.centre.moved(offset, scale), dots.radius() * scale))
+        let centre = badge.centre.moved(Point { x: dots.middle(number), y }, scale);
+        Some(Rectangle::around(centre, dots.radius() * scale))
     }
 
-    /// Returns the room for the labels of its rows.
-    fn indent(&self) -> f64 {
-        self.counts.iter().map(Row::label_width).fold(0.0, f64::max)
+    /// Returns the room for the words before its dots.
+    fn indent(&self, room: f64) -> f64 {
+        match self.copy_beside_dots(room) {
+            Some(words) => words_width(&words),
+            None => self.counts.iter().map(Row::label_width).fold(0.0, f64::max),
+        }
+    }
+
+    /// Returns the words of its copy, if they fit before the dots that count it.
+    fn copy_beside_dots(&self, room: f64) -> Option<String> {
+        let words = self.copy.as_ref()?.label(f64::INFINITY);
+        let dots = self.counts.first()?.count.answers.len() as f64;
+        (words_width(&words) + DOT_WIDTH_IN_COPY_MIN * dots + THRESHOLD_WIDTH <= room).then_some(words)
     }
 
     fn draw_at_origin(&self, width_max: f64) -> (Picture, Rectangle) {
         let room = width_max - 2.0 * PADDING;
-        let lines = self.tag_lines(room);
+        let lines = self.lines(room);
         let rows = lines.len() + self.counts.len();
-        let indent = self.indent();
+        let y = |row| ROW_HEIGHT * rows_below_middle(row, rows);
 
         let mut figures = Vec::new();
         let mut widest_row = 0.0_f64;
-        for row in 0..rows {
-            let y = ROW_HEIGHT * rows_below_middle(row, rows);
-            let row_width = match self.counts.get(row) {
-                Some(dots) => draw_count(dots, indent, y, room, &mut figures),
-                None => draw_words(&lines[row - self.counts.len()], y, room, &mut figures),
-            };
-            widest_row = widest_row.max(row_width);
+        for (row, words) in lines.iter().enumerate() {
+            widest_row = widest_row.max(draw_words(words, y(row), room, &mut figures));
+        }
+        for (row, dots) in (lines.len()..).zip(&self.counts) {
+            let label = self.copy_beside_dots(room).unwrap_or_else(|| dots.label());
+            widest_row =
+                widest_row.max(draw_count(dots, &label, self.indent(room), y(row), room, &mut figures));
         }
 
         let width = widest_row + 2.0 * PADDING;
         let height = if rows == 1 { ONE_ROW_BADGE_HEIGHT } else { BADGE_HEIGHT };
+        let background = Rectangle { centre: Point::default(), width, height };
+        let mut picture = self.frame(background);
+        picture.figures.extend(figures);
+        (picture, background)
+    }
+
+    /// Returns its picture without dots and words. That of a copy looks like the entry in flight.
+    fn frame(&self, area: Rectangle) -> Picture {
+        if let Some(copy) = &self.copy {
+            let kind = if self.counts.is_empty() { PictureKind::Copy } else { PictureKind::Count };
+            let class = if copy.is_faded { "copy-box copy-faded" } else { "copy-box" };
+            let figures = vec![Figure::rounded(class, area, BOX_CORNER_RADIUS)];
+            let copy_of = Some(NodeId(self.node));
+            return Picture { copy_of, hue: hue(copy.entry.term.0), figures, ..Picture::empty(kind) };
+        }
         let is_enough = self.counts.iter().all(|row| row.count.is_enough());
         let (kind, class) = match self.tags.first() {
             Some(tag) => (PictureKind::Tag, tag.tone.class()),
             None if is_enough => (PictureKind::Count, "count-box count-enough"),
             None => (PictureKind::Count, "count-box"),
         };
-        let background = Rectangle { centre: Point::default(), width, height };
-        figures.insert(0, Figure::rounded(class, background, CORNER_RADIUS));
-        (Picture { hue: self.hue, figures, ..Picture::empty(kind) }, background)
+        let figures = vec![Figure::rounded(class, area, CORNER_RADIUS)];
+        Picture { hue: self.hue, figures, ..Picture::empty(kind) }
     }
 
-    /// Returns the tags as at most two lines. A single tag may wrap; of several, all but the first share a line.
-    fn tag_lines(&self, room: f64) -> Vec<String> {
+    /// Returns its rows of words. A single tag may wrap; of several, all but the first share a line.
+    fn lines(&self, room: f64) -> Vec<String> {
+        let width = WRAP_RATIO * room / TEXT_SIZE;
         match &self.tags[..] {
-            [] => Vec::new(),
-            [only] => {
-                wrapped(&only.words, WRAP_RATIO * room / TEXT_SIZE).into_iter().map(str::to_owned).collect()
-            }
+            [] if self.copy_beside_dots(room).is_some() => Vec::new(),
+            [] => self.copy.iter().map(|copy| copy.label(width)).collect(),
+            [only] => wrapped(&only.words, width).into_iter().map(str::to_owned).collect(),
             [first, rest @ ..] => vec![first.words.clone(), clauses(rest.iter().map(|tag| &tag.words))],
         }
     }
 }
 
+fn words_width(words: &str) -> f64 {
+    TEXT_SIZE * text_width(words) + WORDS_MARGIN
+}
+
 /// Draws a row of words, and returns its width.
 fn draw_words(words: &str, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 {
-    let width = room.min(TEXT_SIZE * text_width(words) + WORDS_MARGIN);
+    let width = room.min(words_width(words));
     let baseline = y + BASELINE;
     if let Some(rest) = words.strip_prefix('≠') {
         let at = Point { x: UNEQUAL_SIGN_WIDTH / 2.0, y: baseline };
@@ -341,16 +360,15 @@ fn draw_words(words: &str, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 
 /// Draws a dot for each voter and a line after as many as are needed, and returns the width.
 ///
 /// Two votes of five look like `●●○|○○`, or like `2/5` if the dots do not fit. `indent` is the room for the label.
-fn draw_count(row: &Row, indent: f64, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 {
+fn draw_count(row: &Row, label: &str, indent: f64, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 {
     let count = &row.count;
-    let label = row.label();
     let Some(dots) = Dots::of(count, indent, room) else {
         let digits = format!("{label} {}/{}", count.arrived(), count.answers.len());
         return draw_words(digits.trim_start(), y, room, figures);
     };
     if !label.is_empty() {
         let at = Point { x: dots.left - indent / 2.0, y: y + LABEL_BASELINE };
-        figures.push(Figure::line("", &label, at, indent));
+        figures.push(Figure::line("", label, at, indent));
     }
     for (number, (_, answer)) in (1..).zip(&count.answers) {
         let centre = Point { x: dots.middle(number), y };

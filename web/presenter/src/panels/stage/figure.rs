@@ -1,5 +1,7 @@
 //! The paths and words of which the pictures on the stage consist. Their colours come from the style sheet.
 
+use mini_raft_protocol::NodeId;
+
 use super::groups::GroupKind;
 use super::shapes::rounded_path;
 use super::two_groups::BandLook;
@@ -23,6 +25,8 @@ pub struct Picture {
     pub sentence: String,
     /// The name of the client that it shows.
     pub client: Option<String>,
+    /// The server whose copy of a write it shows.
+    pub copy_of: Option<NodeId>,
     /// The hue of its term.
     pub hue: Option<u8>,
     pub transform: Option<String>,
@@ -36,6 +40,7 @@ impl Picture {
             kind,
             sentence: String::new(),
             client: None,
+            copy_of: None,
             hue: None,
             transform: None,
             figures: Vec::new(),
@@ -52,8 +57,10 @@ pub enum PictureKind {
     Entry(Mark),
     /// A badge with words.
     Tag,
-    /// A badge that only counts servers.
+    /// A badge that counts servers.
     Count,
+    /// A badge with only a copy of a write.
+    Copy,
     Client,
     /// The line from a client to its server.
     ClientLine,
@@ -81,6 +88,7 @@ impl PictureKind {
             PictureKind::Entry(mark) => mark.name(),
             PictureKind::Tag => "tag",
             PictureKind::Count => "count",
+            PictureKind::Copy => "copy",
             PictureKind::Client => "client",
             PictureKind::ClientLine => "way",
             PictureKind::WrongClientLine => "wrong",

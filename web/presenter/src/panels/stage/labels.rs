@@ -6,8 +6,9 @@
 //!
 //! `Labels` places the messages of one frame, one after the other. A label first slides along its link, off the nodes.
 //! If it then covers a button or other words, it tries further places along the link, and then beside it. The place
-//! that it gets is taken for all later labels.
+//! that it gets is taken for all later labels. That place includes the message's nose.
 
+use super::shapes::{Body, NOSE_LENGTH};
 use crate::cluster_view::nodes::StageView;
 use crate::graphics::node_state::NodeState;
 use crate::graphics::plane::{Point, Rectangle};
@@ -59,6 +60,7 @@ pub struct Labels {
     stage: Rectangle,
     nodes: Vec<Point>,
     scale: f64,
+    text_scale: f64,
     is_narrow: bool,
     /// What no label covers: the power buttons, and what [`Labels::keep_clear`] adds.
     kept_clear: Vec<Rectangle>,
@@ -78,6 +80,7 @@ impl Labels {
             stage: Rectangle { centre, width: geometry.width, height: geometry.height },
             nodes,
             scale: geometry.scale,
+            text_scale: geometry.text_scale(),
             is_narrow: geometry.is_narrow(),
             kept_clear: buttons,
             fixed: taken.len(),
@@ -120,7 +123,7 @@ impl Labels {
     /// `None` if there is no such place.
     pub fn place(&mut self, flight: &PlacedFlight, size: (f64, f64)) -> Option<Point> {
         let label = self.free_place(self.between_nodes(flight, size), flight, &self.taken)?;
-        self.taken.push(label);
+        self.taken.extend([label, self.nose(label, flight)]);
         Some(label.centre)
     }
 
@@ -140,25 +143,13 @@ impl Labels {
         free.or_else(|| self.free_place(mark, flight, &[])).unwrap_or_else(|| self.on_stage(mark)).centre
     }
 
-    /// Returns the centre of the arrow of a stopped message: ahead of it, or behind it if only that place is free.
-    pub fn place_arrow(&self, message: Rectangle, heading: Point, size: f64) -> Point {
-        let around = message.grown(size / 2.0);
-        let distance = (around.width / heading.x.abs()).min(around.height / heading.y.abs()) / 2.0;
-        let [ahead, behind] = [distance, -distance].map(|distance| {
-            self.on_stage(Rectangle {
-                centre: message.centre.moved(heading, distance),
-                width: size,
-                height: size,
-            })
-        });
-        let is_free = |arrow: Rectangle| {
-            // It may touch its own message.
-            let inner = arrow.grown(-STEP);
-            self.clearance(&inner) >= NODE_RADIUS
-                && !overlaps_any(&self.taken, &inner)
-                && !overlaps_any(&self.kept_clear, &inner)
-        };
-        if !is_free(ahead) && is_free(behind) { behind.centre } else { ahead.centre }
+    /// Returns the area of the nose of a message that takes this area.
+    fn nose(&self, message: Rectangle, flight: &PlacedFlight) -> Rectangle {
+        let scale = self.text_scale;
+        let [half_width, half_height] = [message.width, message.height].map(|length| length / scale / 2.0);
+        let [tip, left, right] = Body { half_width, half_height, corner_radius: 0.0 }.nose(flight.heading);
+        let middle = tip.middle(left.middle(right));
+        Rectangle::around(message.centre.moved(middle, scale), NOSE_LENGTH * scale / 2.0)
     }
 
     /// Moves an area as little as it takes to have all of it on the stage.
@@ -184,7 +175,9 @@ impl Labels {
                 for step in directions {
                     let moved = Rectangle { centre: start.moved(heading, step * f64::from(steps)), ..area };
                     let moved = self.on_stage(moved);
-                    let is_free = !overlaps_any(&self.kept_clear, &moved) && !overlaps_any(words, &moved);
+                    let is_free = !overlaps_any(&self.kept_clear, &moved)
+                        && !overlaps_any(words, &moved)
+                        && !overlaps_any(words, &self.nose(moved, flight));
                     if is_free && self.clearance(&moved) >= clearance {
                         return Some(moved);
                     }
@@ -289,20 +282,6 @@ mod tests {
         places.extend(flights.iter().map(|it| labels.place_anywhere(it, (180.0, 22.0))));
         for at in places {
             assert!((90.0..=270.0).contains(&at.x) && (11.0..=217.0).contains(&at.y), "{at}");
-        }
-    }
-
-    #[test]
-    fn an_arrow_is_ahead_of_its_message_unless_the_receiver_is_there() {
-        let geometry = Geometry::new(846.0, 540.0, 5);
-        for (part, is_ahead) in [(0.0, true), (0.5, true), (1.0, false)] {
-            let flight = flight(&geometry, 4, part);
-            let mut labels = Labels::new(&geometry, Vec::new());
-            let centre = labels.place(&flight, (90.0, 28.0)).unwrap();
-            let arrow =
-                labels.place_arrow(Rectangle { centre, width: 90.0, height: 28.0 }, flight.heading, 16.0);
-            let receiver = geometry.node(4);
-            assert_eq!(arrow.distance(receiver) < centre.distance(receiver), is_ahead, "{part}");
         }
     }
 

@@ -1,5 +1,7 @@
 //! The pictures of the lessons show their reasons without the card.
 
+use std::assert_matches;
+
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::Parts;
 
@@ -120,7 +122,6 @@ fn a_removed_server_loses_its_colour_and_its_timer_once_it_knows() {
         let view = &session.stage().nodes[node];
         assert_eq!(tags(&session, node), ["removed"]);
         assert_eq!(view.hue().is_some(), is_active);
-        assert_eq!(view.has_timer, is_active);
         assert_eq!(timers(session.world()).nth(node).expect("a ring").hue.is_some(), is_active);
     }
 }
@@ -137,7 +138,7 @@ fn the_voters_show_that_the_voting_rule_is_off() {
     assert_eq!(tags(&at_answer(15), 1), ["votes for any log"]);
     let vote = &log_view(&at_answer(15), 40).beside[0].cells[1];
     assert_eq!(vote.text(), "longer: yes, rule off");
-    assert!(matches!(vote.look, CellLook::Vote { is_earned: false, .. }));
+    assert_matches!(vote.look, CellLook::Vote { is_earned: false, .. });
 }
 
 #[test]

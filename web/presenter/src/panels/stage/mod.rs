@@ -8,6 +8,9 @@
 pub mod badge;
 mod bands;
 pub mod clients;
+mod copies;
+#[cfg(test)]
+mod copies_tests;
 pub mod distance;
 pub mod drawing;
 pub mod figure;
@@ -21,6 +24,7 @@ pub mod moving_labels;
 #[cfg(test)]
 mod moving_labels_tests;
 pub mod note;
+pub mod pulses;
 pub mod scene;
 pub mod servers;
 pub mod shapes;

@@ -12,11 +12,11 @@
 
 use std::ops::RangeInclusive;
 
-use mini_raft_protocol::RoleName;
 use mini_raft_protocol::time::Micros;
-use mini_raft_sim::cluster::{Endpoint, Flight};
+use mini_raft_protocol::{Payload, RoleName};
+use mini_raft_sim::cluster::{Endpoint, Flight, World};
 
-use super::badge::count_area;
+use super::badge::row_area;
 use super::shapes::size_of_shape;
 use crate::analysis::servers;
 use crate::analysis::visitor::people;
@@ -255,6 +255,16 @@ impl Label {
     }
 }
 
+/// Whether a leader has a write to copy, or may be about to get one.
+fn may_copy_write(world: &World) -> bool {
+    let is_client_active =
+        world.clients().any(|client| client.operation().is_some() || client.setup().is_some());
+    servers(world).filter(|server| server.role() == RoleName::Leader).any(|leader| {
+        let mut open = leader.log().iter_from(leader.commit_index().next());
+        is_client_active || open.any(|entry| entry.payload != Payload::Noop)
+    })
+}
+
 /// What a label keeps clear of.
 struct Obstacles<'a> {
     geometry: &'a Geometry,
@@ -262,14 +272,22 @@ struct Obstacles<'a> {
 }
 
 impl Obstacles<'_> {
-    /// Crowns, counts and the cards of clients appear while messages fly, so their places are kept clear in advance.
+    /// Crowns, counts, copies and the cards of clients appear while messages fly, so their places are kept clear in advance.
     fn new<'a>(session: &'a PageSession, taken: &[Rectangle]) -> Obstacles<'a> {
         let world = session.world();
         let geometry = &session.player.stage.geometry;
         let mut areas = taken.to_vec();
         areas.extend((0..geometry.nodes).map(|node| geometry.power_button(node)));
-        for server in servers(world).filter(|server| server.role() != RoleName::Follower) {
-            areas.extend([geometry.crown(server.id().0), count_area(geometry, server.id().0)]);
+        // On a small phone, the copy of the top server blocks the only link that has room for words.
+        let has_write = may_copy_write(world);
+        let expects_copies = has_write || !geometry.is_narrow();
+        for server in servers(world) {
+            let node = server.id().0;
+            match server.role() {
+                RoleName::Follower => areas.extend(expects_copies.then(|| row_area(geometry, node))),
+                RoleName::Leader if has_write => areas.extend([geometry.crown(node), geometry.badge(node)]),
+                _ => areas.extend([geometry.crown(node), row_area(geometry, node)]),
+            }
         }
         areas.extend((0..).zip(people(world)).map(|(position, _)| geometry.client_area(position)));
         Obstacles { geometry, areas }

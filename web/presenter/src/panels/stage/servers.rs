@@ -1,7 +1,8 @@
 //! Builds the *face* of a server: what the picture of the cluster says about it besides its name, role and term.
 //!
 //! That is its value of one key, its badge, and its sentences for the *note*, the text below the logs. The *badge*, on
-//! the server's edge, has dots that count votes or copies, or else *tags* of a few words, such as "stepped down".
+//! the server's edge, has dots that count votes or copies, or else *tags* of a few words, such as "stepped down", or else
+//! the server's [copy](super::copies) of a write.
 //!
 //! # Adding a mark
 //! 1. Find the value that you want to show in `analysis/`, or add it there.
@@ -22,6 +23,7 @@ use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::servers::{has_lost_disk, reaches_majority};
 
 use super::badge::{Row, Tag};
+use super::copies::{CopyView, copy_view};
 use super::figure::Tone;
 use super::note::{Rank, Report};
 use super::scene::StageContext;
@@ -49,6 +51,8 @@ pub struct Face {
     pub counts: Vec<Row>,
     /// They stand in its badge, unless that has a count.
     pub tags: Vec<Tag>,
+    /// The write that it has, and does not know to be committed.
+    pub copy: Option<CopyView>,
     pub report: Option<Report>,
     /// Whether it leads a term that a later leader has ended.
     pub is_deposed: bool,
@@ -67,10 +71,12 @@ impl Face {
         if words.is_empty() { None } else { Some(words) }
     }
 
-    /// Returns the value and the tags as a sentence.
+    /// Returns the value, the copy and the tags as a sentence.
     pub fn sentence(&self) -> Option<String> {
         let value = self.value.iter().map(|value| value.sentence.clone());
-        let parts: Vec<String> = value.chain(self.tags.iter().map(|tag| tag.words.clone())).collect();
+        let copy = self.copy.iter().map(|copy| copy.sentence.clone());
+        let parts: Vec<String> =
+            value.chain(copy).chain(self.tags.iter().map(|tag| tag.words.clone())).collect();
         (!parts.is_empty()).then(|| full_stop(&parts.join(t!("between the lines of a label" => "; "))))
     }
 }
@@ -108,7 +114,8 @@ pub(super) fn describe(
         }
         _ => Vec::new(),
     };
-    let mut face = Face { value, lit_term: None, counts, tags, report: None, is_deposed, is_wrong };
+    let copy = copy_view(context, machine, key);
+    let mut face = Face { value, lit_term: None, counts, tags, copy, report: None, is_deposed, is_wrong };
     if sentences.is_empty() {
         return face;
     }

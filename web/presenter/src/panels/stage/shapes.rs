@@ -2,6 +2,7 @@
 
 use std::f64::consts::SQRT_2;
 
+use super::drawing::polygon;
 use crate::graphics::entry::Mark;
 use crate::graphics::plane::Point;
 use crate::graphics::text_width::text_width;
@@ -16,10 +17,10 @@ const LIGHTNING: &str = r#"<path class="wash" d="M2.5 -14l-11.5 16.5h7.5l-2.5 11
 const SMALL_CROWN: &str = "m-6.5 -3.5l3.6 3.4 2.9 -5 2.9 5 3.6 -3.4 -1.6 8.7h-9.8z";
 /// The path of the crown on a leader, in the units of a node's drawing.
 pub const CROWN: &str = "M-14 -51l-3 -14 10 6 7 -9 7 9 10 -6 -3 14z";
-/// The path of the arrow that shows where a stopped message goes. It points to the right.
+/// The path of the arrow that shows where a waiting message of a lecture goes. It points to the right.
 pub const ARROW: &str = "M-6 0H6M1 -4.5L6 0L1 4.5";
 /// The height of a pill, the shape of a message with words.
-pub const PILL_HEIGHT: f64 = 24.0;
+const PILL_HEIGHT: f64 = 24.0;
 /// The room on both sides of a pill's words.
 pub const PILL_PADDING: f64 = 8.0;
 /// The size of the font on a pill.
@@ -28,6 +29,14 @@ const PILL_FONT: f64 = 12.5;
 const PILL_WORDS_MARGIN: f64 = 4.0;
 /// The element for those words, on their baseline.
 const PILL_TEXT: &str = r#"<text y="4.4"></text>"#;
+
+/// The length and half the width of a *nose*, the arrowhead that shows where a message goes.
+pub(super) const NOSE_LENGTH: f64 = 12.0;
+const NOSE_HALF_WIDTH: f64 = 6.5;
+/// How far a nose reaches under its message, so that both look like one thing.
+const NOSE_ROOT: f64 = 2.0;
+/// The radius of the circle that stands for a diamond when its nose is placed.
+const DIAMOND_RADIUS: f64 = 12.5;
 
 /// Half the height of the area in which a click hits a message.
 const HIT_RADIUS: f64 = 14.0;
@@ -60,7 +69,7 @@ const PILE_REACH: f64 = 19.0;
 const PILE_BACK_AREA: [f64; 4] = [-14.0, -12.0, 32.0, 20.0];
 const PILE_FRONT_AREA: [f64; 4] = [-18.0, -8.0, 32.0, 20.0];
 const PILE_BASELINE: f64 = 6.5;
-const BOX_CORNER_RADIUS: f64 = 5.0;
+pub(super) const BOX_CORNER_RADIUS: f64 = 5.0;
 const DIAMOND_CORNER_RADIUS: f64 = 2.0;
 /// How far from a diamond's tip its rounding begins, along each axis.
 const DIAMOND_CORNER_CUT: f64 = 1.4;
@@ -97,6 +106,53 @@ pub fn size_of_shape(shape: &MessageShape, scale: f64) -> (f64, f64) {
 /// Returns how far a shape extends from its centre to both sides.
 pub fn reach(shape: &MessageShape) -> f64 {
     sprite(shape).0
+}
+
+/// The visible part of a message, as a rectangle with round corners. It tells where the nose begins.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Body {
+    pub(super) half_width: f64,
+    pub(super) half_height: f64,
+    pub(super) corner_radius: f64,
+}
+
+impl Body {
+    pub fn of(shape: &MessageShape) -> Body {
+        let bar = |half_width, radius| Body { half_width, half_height: radius, corner_radius: radius };
+        match shape {
+            MessageShape::Heartbeat => bar(HEARTBEAT_RADIUS, HEARTBEAT_RADIUS),
+            MessageShape::HeartbeatReply => bar(HEARTBEAT_REPLY_RADIUS, HEARTBEAT_REPLY_RADIUS),
+            MessageShape::VoteRequest { .. } | MessageShape::VoteReply { .. } => {
+                bar(DIAMOND_RADIUS, DIAMOND_RADIUS)
+            }
+            MessageShape::Call => bar(CALL_REACH, CALL_RADIUS),
+            MessageShape::CallReply { .. } => bar(CALL_REPLY_REACH, CALL_REPLY_RADIUS),
+            MessageShape::Entries { .. } | MessageShape::Pill { look: PillLook::Entry(_), .. } => {
+                Body { corner_radius: BOX_CORNER_RADIUS, ..bar(reach(shape), PILL_HEIGHT / 2.0) }
+            }
+            _ => bar(reach(shape), PILL_HEIGHT / 2.0),
+        }
+    }
+
+    /// Returns the corners of its nose, from its centre: the tip, and the two ends of the base.
+    pub fn nose(self, heading: Point) -> [Point; 3] {
+        let Body { half_width, half_height, corner_radius: radius } = self;
+        let half_base = NOSE_HALF_WIDTH.min(half_height);
+        let (across, down) = (heading.x.abs(), heading.y.abs());
+        // On a slanted way, the body would hide half of the nose, and the rest would point elsewhere. So the nose begins
+        // where its whole base has passed the body: its top or bottom, its side, or its corner.
+        let edge = ((half_height + half_base * across) / down)
+            .min((half_width + half_base * down) / across)
+            .min((half_width - radius) * across + (half_height - radius) * down + radius);
+        let base = Point::default().moved(heading, edge - NOSE_ROOT);
+        let sideways = Point { x: -heading.y, y: heading.x };
+        [base.moved(heading, NOSE_LENGTH), base.moved(sideways, half_base), base.moved(sideways, -half_base)]
+    }
+}
+
+/// Returns the markup of a message's nose, for a picture that is not on the canvas.
+pub fn draw_nose(shape: &MessageShape, heading: Point) -> String {
+    path("nose", &polygon(&Body::of(shape).nose(heading)))
 }
 
 /// Returns how far the shape extends to both sides, and its markup. The markup has only paths and texts, so that a
@@ -243,6 +299,7 @@ fn entry(look: EntryLook, parts: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::graphics::plane::Rectangle;
 
     #[test]
     fn words_never_become_markup() {
@@ -260,6 +317,27 @@ mod tests {
         assert_eq!(boxes(3), 3);
         let many = draw(&MessageShape::Entries { looks: vec![EntryLook::open(1)], count: 64 });
         assert!(many.contains(">64<"));
+    }
+
+    #[test]
+    fn a_nose_touches_its_message_and_is_not_hidden_by_it_in_any_direction() {
+        let pill = |words: &str, look| MessageShape::Pill { words: words.to_owned(), look };
+        let pills =
+            [pill("vote for me?", PillLook::Request), pill("Oslo", PillLook::Entry(EntryLook::open(1)))];
+        for shape in pills.into_iter().chain([MessageShape::Heartbeat, MessageShape::Call]) {
+            let body = Body::of(&shape);
+            let (width, height) = (2.0 * body.half_width, 2.0 * body.half_height);
+            let inner = Rectangle { centre: Point::default(), width, height }.grown(-body.corner_radius);
+            for degrees in 0..360 {
+                let (y, x) = f64::from(degrees).to_radians().sin_cos();
+                let [tip, left, right] = body.nose(Point { x, y });
+                let gap = |point| inner.distance(point) - body.corner_radius;
+                let base = (0..=20).map(|step| gap(left.towards(right, f64::from(step) / 20.0)));
+                let nearest = base.fold(f64::INFINITY, f64::min);
+                assert!((-NOSE_ROOT - 1e-6..1.0).contains(&nearest), "{shape:?} at {degrees}°: {nearest}");
+                assert!(gap(tip) > NOSE_LENGTH / 2.0, "{shape:?} at {degrees}°");
+            }
+        }
     }
 
     /// No two kinds of messages look the same.

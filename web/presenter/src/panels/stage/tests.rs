@@ -24,10 +24,10 @@ use crate::stage_layout::arrangement::Arrangement;
 use crate::stage_layout::messages_in_flight::place_flights;
 use crate::test_support::random_runs::{PAPER, playing, scenario, set};
 
-const LAPTOP_STAGE: (f64, f64) = (820.0, 436.0);
-const PHONE_STAGE: (f64, f64) = (360.0, 228.0);
+pub(super) const LAPTOP_STAGE: (f64, f64) = (820.0, 436.0);
+pub(super) const PHONE_STAGE: (f64, f64) = (360.0, 228.0);
 
-fn run_to(session: &mut PageSession, ms: u64) {
+pub(super) fn run_to(session: &mut PageSession, ms: u64) {
     session.update_and_finish(PlaybackMsg::RunTo { at_us: 1_000 * ms });
     session.arrange(0.0, &|| Movement::Jump);
 }
@@ -50,7 +50,7 @@ fn assert_says(scenario: &Scenario, expected: &[&str]) {
 }
 
 /// Returns a scenario in which node-0 leads three servers, and gets `city = Oslo` at 300 ms.
-fn story(without: &str, steps: &str) -> Scenario {
+pub(super) fn story(without: &str, steps: &str) -> Scenario {
     let text = format!(
         r#"{{"version": 1, "name": "test", "nodes": 3, "seed": 1, "until_ms": 1200, "without": [{without}],
         "config": {{"pre_vote": false, "check_quorum": false}}, "network": {{"latency_ms": [10, 10]}},

@@ -1,7 +1,8 @@
-//! The tallies, values and groups on the stage agree with the trace, at thousands of moments of many random runs.
+//! The tallies, values, copies, links and groups on the stage agree with the trace, at thousands of moments of many random runs.
 
-use mini_raft_protocol::{NodeId, RoleName};
+use mini_raft_protocol::{Index, NodeId, RoleName};
 use mini_raft_sim::cluster::Machine;
+use mini_raft_sim::kv::Op;
 
 use super::figure::Tone;
 use super::groups::GroupKind;
@@ -9,8 +10,9 @@ use super::scene::{StageContext, scene};
 use super::tally::tally;
 use super::values::shown_key;
 use crate::analysis::BRIEFLY;
-use crate::analysis::data::Agreement;
+use crate::analysis::data::{Agreement, command, has_only_term};
 use crate::analysis::tally::{Answer, Count, Subject, Tally};
+use crate::graphics::term_colour::hue;
 use crate::graphics::text_width::fitted;
 use crate::session::Movement;
 use crate::test_support::random_runs::data::Data;
@@ -31,6 +33,8 @@ fn what_the_stage_shows_is_true() {
             data.catch_up(&run.witness);
             judge_tallies(&run, &mut verdicts);
             judge_scene(&run, &data, &mut verdicts);
+            judge_copies(&run, &mut verdicts);
+            judge_links(&run, &mut verdicts);
         }
     }
     verdicts.assert_true_and_reached(&[
@@ -38,6 +42,8 @@ fn what_the_stage_shows_is_true() {
         ("Answer", "Yes Late No Open Uncounted"),
         ("Value", "Current Behind"),
         ("Group", "Good Notable"),
+        ("Copy", "Absent Value Words Several Faded Forgotten"),
+        ("Link", "Led Learner Plain"),
     ]);
 }
 
@@ -163,5 +169,89 @@ fn judge_scene(run: &RandomRun, data: &Data, verdicts: &mut Verdicts) {
             &shown.agreement,
             is_right && is_behind == (shown.agreement == Agreement::Behind),
         );
+    }
+}
+
+#[derive(Debug)]
+enum CopyCase {
+    Absent,
+    /// There is none, although a restart has made the server forget a commit.
+    Forgotten,
+    Value,
+    Words,
+    Several,
+    Faded,
+}
+
+fn judge_copies(run: &RandomRun, verdicts: &mut Verdicts) {
+    let (scene, witness) = (scene(&run.session), &run.witness);
+    if !witness.knows_all_disks() {
+        return;
+    }
+    let key = shown_key(&StageContext::of(&run.session, run.session.screen()));
+    for (id, face) in witness.ids().zip(&scene.faces) {
+        let server = witness.server(id);
+        let entries = (server.commit.0 + 1..=server.last.index.0)
+            .filter_map(|it| witness.entry_at(server.last, Index(it)));
+        let oldest = entries
+            .filter(|entry| entry.index > server.highest_commit || !witness.is_committed(*entry))
+            .filter(|entry| !has_only_term(run.session.world(), *entry))
+            .filter_map(|entry| Some((entry, command(&witness.entries[&entry])?.op)))
+            .find(|(_, op)| !matches!(op, Op::Get { .. }));
+        let (Some(copy), Some((entry, op))) = (&face.copy, &oldest) else {
+            let has_forgotten = !server.is_down && server.commit < server.highest_commit;
+            let case = if has_forgotten { CopyCase::Forgotten } else { CopyCase::Absent };
+            verdicts.judge(run, "Copy", &case, face.copy.is_none() && oldest.is_none());
+            continue;
+        };
+        let value = match op {
+            Op::Set { key: own, value } if key.as_ref() == Some(own) => Some(value),
+            _ => None,
+        };
+        let are_words_right = match value {
+            Some(value) => copy.words == fitted(value, 6.0),
+            None => copy.words.contains(&**op.key()),
+        };
+        let is_right = are_words_right
+            && (copy.entry, copy.is_faded) == (*entry, server.is_down)
+            && entry.index.0 + copy.later_entries == server.last.index.0;
+        let case = match value {
+            _ if copy.is_faded => CopyCase::Faded,
+            _ if copy.later_entries > 0 => CopyCase::Several,
+            Some(_) => CopyCase::Value,
+            None => CopyCase::Words,
+        };
+        verdicts.judge(run, "Copy", &case, is_right);
+    }
+}
+
+#[derive(Debug)]
+enum LinkCase {
+    Plain,
+    Led,
+    Learner,
+}
+
+fn judge_links(run: &RandomRun, verdicts: &mut Verdicts) {
+    let (scene, witness) = (scene(&run.session), &run.witness);
+    for (leader, other) in witness.ids().flat_map(|leader| witness.ids().map(move |other| (leader, other))) {
+        let term = witness.server(leader).term;
+        let members = witness.configuration(leader);
+        // No event tells when a follower learns who leads.
+        let has_heard = run.session.analysis().node(other).is_some_and(|node| node.leader() == Some(leader));
+        let is_led = witness.is(leader, RoleName::Leader)
+            && witness.runs(other)
+            && (witness.server(other).role, witness.server(other).term) == (None, term)
+            && witness.works(leader, other)
+            && witness.works(other, leader)
+            && members.members().contains(&other)
+            && has_heard;
+        let shown = scene.led_links.iter().find(|link| (link.leader, link.follower) == (leader.0, other.0));
+        let case = match shown {
+            None => LinkCase::Plain,
+            Some(_) if members.learners().contains(&other) => LinkCase::Learner,
+            Some(_) => LinkCase::Led,
+        };
+        verdicts.judge(run, "Link", &case, shown.map(|link| link.hue) == hue(term.0).filter(|_| is_led));
     }
 }

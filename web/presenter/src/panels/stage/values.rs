@@ -2,8 +2,9 @@
 //! store.
 //!
 //! A server has room for a single value, so all show the same key, which `shown_key` chooses. `value_view` shortens a
-//! server's value of that key, and chooses its font. It puts the key in front if the value alone would be unclear and
-//! there is room: a bare "3" could be taken for the server's term.
+//! server's value of that key, and chooses its font. It puts the key in front if the value stays large, because a bare
+//! "Cairo" could be taken for the server's place. A value that would be unclear gets its key even if it must shrink: a
+//! bare "3" could be taken for the server's term.
 
 use std::sync::Arc;
 
@@ -17,15 +18,20 @@ use crate::analysis::data::{Agreement, LOOK_BACK, command, is_invented, stored_k
 use crate::graphics::text_width::{fitted, text_width};
 use crate::msg::is_you;
 use crate::session::Feature;
+use crate::stage_layout::geometry::Geometry;
 use crate::{t, tr};
 
 /// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.
-pub const WIDTH: f64 = 90.0;
+pub const WIDTH: f64 = 92.0;
 const SIZE_MAX: f64 = 26.0;
+/// The least size in pixels that a value keeps beside a key which it does not need.
+const SIZE_BESIDE_KEY_MIN: f64 = 17.0;
+/// Its largest font beside a key, in the units of the drawing. With it, short and long values look alike.
+const SIZE_BESIDE_KEY_MAX: f64 = 22.0;
 /// The share of its room that a value fills, if the size of its font allows.
-const VALUE_FILL: f64 = 0.94;
+const VALUE_FILL: f64 = 0.92;
 /// The shares of their estimated widths that a key and the last line are expected to need.
-const KEY_WIDTH_FACTOR: f64 = 0.95;
+const KEY_WIDTH_FACTOR: f64 = 0.9;
 const LAST_LINE_WIDTH_FACTOR: f64 = 0.9;
 /// The widths to which keys and values are shortened, in multiples of the font's size.
 const KEY_WIDTH_MAX: f64 = 3.2;
@@ -40,8 +46,8 @@ const NAME_ROOM: f64 = 76.0;
 const NAME_WIDTH: f64 = 5.2;
 const NAME_WIDTH_MAX: f64 = 7.5;
 /// The room for a role in the middle of a server, and for the line below a value, in the units of its drawing.
-const ROLE_WIDTH: f64 = 80.0;
-const LAST_LINE_WIDTH: f64 = 76.0;
+const ROLE_WIDTH: f64 = 86.0;
+const LAST_LINE_WIDTH: f64 = 82.0;
 /// A value that begins with one of these words gets quotes, in every language.
 const RESERVED_WORDS: &str = "node term follower pre candidate leader learner down paused silent no not";
 
@@ -161,10 +167,15 @@ pub(super) fn value_view(context: &StageContext, machine: &Machine, key: &str) -
         fitted(words, if is_key_first { room - KEY_WIDTH_FACTOR * text_width(&prefix) } else { room });
     let quotes_width = if is_quoted { text_width("“”") } else { 0.0 };
     let width = text_width(&words) + quotes_width;
-    let shows_key = is_key_first || (needs_key && width * font_min <= room_beside(&prefix, font_min));
+    let size_beside_key = room_beside(&prefix, font_min) / width;
+    // From the last row of a hall, only the largest words can be read.
+    let stays_large =
+        !context.screen.is_on_projector && size_beside_key * context.geometry.scale >= SIZE_BESIDE_KEY_MIN;
+    let shows_key = is_key_first || ((needs_key || stays_large) && size_beside_key >= font_min);
     let prefix = if shows_key { prefix } else { String::new() };
     let size_max = if is_set { SIZE_MAX } else { font_min };
-    let size = (VALUE_FILL * room_beside(&prefix, font_min) / width).min(size_max).max(font_min) as u8;
+    let size = if shows_key { size_beside_key.min(SIZE_BESIDE_KEY_MAX) } else { VALUE_FILL * WIDTH / width };
+    let size = size.min(size_max).max(font_min) as u8;
     let is_condensed = width * font_min > room_beside(&prefix, font_min);
 
     let sentence = tr!(
@@ -198,14 +209,23 @@ pub fn term_label(term: u64) -> String {
     tr!("term {term}")
 }
 
-/// Returns the share of its width at which a role fits into the middle of a server whose small words have this size.
-pub fn role_scale(role: &str, font: f64) -> f64 {
-    (ROLE_WIDTH / font.max(ROLE_FONT_MIN) / text_width(role)).min(1.0)
+/// Returns the CSS `scale` at which a role fits into the middle of a server.
+pub fn role_scale(role: &str, geometry: &Geometry) -> String {
+    fitting_scale(ROLE_WIDTH / text_width(role), geometry.node_font().max(ROLE_FONT_MIN), geometry)
 }
 
 /// The same for the last line in a server.
-pub fn last_line_scale(words: &str, font: f64) -> f64 {
-    (LAST_LINE_WIDTH / font / (LAST_LINE_WIDTH_FACTOR * text_width(words))).min(1.0)
+pub fn last_line_scale(words: &str, geometry: &Geometry) -> String {
+    let fitting_font = LAST_LINE_WIDTH / (LAST_LINE_WIDTH_FACTOR * text_width(words));
+    fitting_scale(fitting_font, geometry.node_font(), geometry)
+}
+
+/// Returns the scale that takes a line from one size of font to the one that fits. Its letters keep their shape for as
+/// long as they can be read.
+fn fitting_scale(fitting_font: f64, font: f64, geometry: &Geometry) -> String {
+    let across = (fitting_font / font).min(1.0);
+    let down = across.max(geometry.legible_font() / font).min(1.0);
+    format!("{across:.2} {down:.2}")
 }
 
 /// Returns a name as it fits into a server, and the width to which its letters must be narrowed, if any.

@@ -13,7 +13,7 @@ use crate::graphics::node_state::NodeState;
 use crate::graphics::plane::Point;
 use crate::graphics::term_colour::hue;
 use crate::msg::{PageMode, Selection, SelectionMsg};
-use crate::panels::stage::shapes::{CROWN, figure};
+use crate::panels::stage::shapes::{CROWN, draw_nose, figure};
 use crate::panels::stage::timers::{TimerRing, timers};
 use crate::panels::stage::values::term_label;
 use crate::session::PageSession;
@@ -48,7 +48,8 @@ fn frame(session: &mut PageSession) -> Frame {
     let messages = stage.placed().iter().map(|flight| {
         let style = stage.message_style(session.run(), flight.id).expect("it is in flight");
         let hue = style.hue.expect("no client has spoken yet");
-        let markup = format!(r#"<g class="message" data-hue="{hue}">{}</g>"#, figure(&style.shape));
+        let parts = draw_nose(&style.shape, flight.heading) + &figure(&style.shape);
+        let markup = format!(r#"<g class="message" data-hue="{hue}">{parts}</g>"#);
         (flight.id, (markup, flight.at))
     });
     Frame { servers: faces.zip(timers(world)).collect(), messages: messages.collect() }
@@ -125,17 +126,17 @@ fn server(node: usize, frames: &[Frame]) -> String {
             (state.word(), hue(term).map_or(String::new(), |hue| format!(r#" data-hue="{hue}""#)));
         let left: Vec<f64> = same.iter().map(|(_, timer)| timer.left).collect();
         let ring = timer.hue.map_or(String::new(), |hue| ring(hue, first, &left));
-        let (shown, has_timer) = (during(first, same.len(), frames.len()), timer.hue.is_some());
-        let crown = if state == NodeState::Leader {
-            format!(r#"<path class="node-crown" d="{CROWN}"/>"#)
-        } else {
-            String::new()
+        let shown = during(first, same.len(), frames.len());
+        let sign = match state {
+            NodeState::Leader => format!(r#"<path class="node-crown" d="{CROWN}"/>"#),
+            NodeState::Candidate => r#"<circle class="node-dashes" r="47"/>"#.to_owned(),
+            _ => String::new(),
         };
         let (role, short, long) =
             (format!(r#"<tspan class="node-word">{word}</tspan>"#), short_term(term), term_label(term));
         groups += &format!(
-            "\n<g {shown}<g class=\"node\" data-shape=\"{word}\" data-timer=\"{has_timer}\"{hue}>\
-             <circle class=\"node-track\" r=\"51.5\"/><circle class=\"node-body\" r=\"49\"/>{crown}</g>\
+            "\n<g {shown}<g class=\"node\" data-shape=\"{word}\"{hue}>\
+             <circle class=\"node-shadow\" r=\"54\"/><circle class=\"node-body\" r=\"52\"/>{sign}</g>\
              <g class=\"node-text\" data-word=\"{word}\"{hue}><text class=\"node-name\">node-{node}</text>\
              <text class=\"node-middle\">{role}</text><text class=\"node-last loading-short\">{short}</text>\
              <text class=\"node-last loading-long\">{long}</text></g>\
@@ -155,7 +156,7 @@ fn ring(hue: u8, first: usize, left: &[f64]) -> String {
         } else {
             String::new()
         };
-        format!(r#"<g clip-path="url(#half)"{place}><path d="M0 -51.5a1 1 0 0 0 0 103">{turn}</path></g>"#)
+        format!(r#"<g clip-path="url(#half)"{place}><path d="M0 -52a1 1 0 0 0 0 104">{turn}</path></g>"#)
     };
     format!(
         r#"<g class="loading-timer" data-hue="{hue}">{}{}</g>"#,

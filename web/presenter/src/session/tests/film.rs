@@ -11,7 +11,8 @@ use crate::panels::logs::focus::Focus;
 use crate::panels::logs::picture::{PictureOptions, log_picture};
 use crate::panels::logs::stretches::stretches;
 use crate::panels::logs::view::LogView;
-use crate::panels::stage::badge::{badges, pulses};
+use crate::panels::stage::badge::badges;
+use crate::panels::stage::pulses::pulses;
 use crate::panels::stage::scene::scene;
 use crate::panels::what_if::view::WhatIfView;
 use crate::stage_layout::messages_in_flight::MessageShape;
@@ -164,16 +165,21 @@ fn a_count_begins_with_the_own_answer_and_every_other_one_fills_a_dot() {
 }
 
 #[test]
-fn each_count_pulses_when_it_begins_and_for_each_answer() {
+fn each_count_pulses_when_it_begins_and_for_each_answer_and_each_copy_when_it_is_committed() {
     let mut session = after(0.0);
     let mut before = Vec::new();
-    let mut shapes = Vec::new();
-    while session.now() < Micros::from_millis(1_100) {
+    let (mut shapes, mut committed) = (Vec::new(), Vec::new());
+    while session.now() < Micros::from_millis(1_200) {
         session.advance(1.0, || false);
         let scene = scene(&session);
         let now = badges(&scene, &session.stage().nodes, &WhatIfView::default(), session.screen().parts);
-        for pulse in pulses(&now, &before, &scene.geometry) {
-            assert_eq!(scene.geometry.badge(1).distance(pulse.area.centre), 0.0);
+        for pulse in pulses(&session, &now, &before) {
+            let server = (0..5).find(|node| scene.geometry.badge(*node).distance(pulse.area.centre) == 0.0);
+            if pulse.shape == "copy" {
+                committed.extend(server);
+            } else {
+                assert_eq!(server, Some(1));
+            }
             shapes.push(pulse.shape);
         }
         before = now;
@@ -184,6 +190,8 @@ fn each_count_pulses_when_it_begins_and_for_each_answer() {
         [3, 5, 9],
         "only the count of the no-op begins with a full dot"
     );
+    committed.sort_unstable();
+    assert_eq!(committed, [0, 1, 2, 3, 4]);
 }
 
 #[test]

@@ -62,6 +62,8 @@ pub(crate) struct Server {
     /// For a leader, how far each follower has acknowledged its log.
     pub(crate) acknowledged: BTreeMap<NodeId, Index>,
     pub(crate) commit: Index,
+    /// The highest commit index that it has had, also before a crash.
+    pub(crate) highest_commit: Index,
     /// The last entry of its log, and of the log on its disk.
     pub(crate) last: EntryId,
     pub(crate) synced: EntryId,
@@ -291,7 +293,8 @@ impl Witness {
             }
             (EventKind::Commit { index }, Some(id)) => {
                 let entry = self.entry_at(self.server(id).last, *index).expect("the log is long enough");
-                self.servers[id.0 as usize].commit = *index;
+                let server = &mut self.servers[id.0 as usize];
+                (server.commit, server.highest_commit) = (*index, server.highest_commit.max(*index));
                 self.committed = self.committed.max(entry);
             }
             (kind, Some(id)) => self.see_process(id, kind, event.seq),
@@ -321,6 +324,7 @@ impl Witness {
                     vote_on_disk: hard_state.voted_for.map(|vote| (vote, hard_state.current_term)),
                     round: server.round,
                     commit: snapshot_index,
+                    highest_commit: server.highest_commit.max(snapshot_index),
                     last,
                     synced: last,
                     ..Server::default()

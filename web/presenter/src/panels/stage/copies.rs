@@ -1,0 +1,94 @@
+//! Chooses the *copy* that a server shows: the oldest write in its log that it does not know to be committed.
+//!
+//! A copy lands in the server's badge, in the look that it had in flight, and stays there until the server hears of the
+//! commit. So the stage alone tells who has a write, and which write cannot be committed.
+
+use mini_raft_course::parts::Part;
+use mini_raft_protocol::{EntryId, Index};
+use mini_raft_sim::cluster::{Machine, World};
+use mini_raft_sim::kv::Op;
+use mini_raft_sim::servers::{committed_up_to, log_of};
+
+use super::scene::{SUBJECT_WIDTH, StageContext};
+use super::tally::entry_name;
+use crate::analysis::data::{command, has_only_term};
+use crate::analysis::role::active_leader;
+use crate::graphics::text_width::{fitted, text_width};
+use crate::text::labels::{committed_word, value_alone};
+use crate::{tr, trn};
+
+/// A write that a server has, and does not know to be committed.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct CopyView {
+    pub(super) entry: EntryId,
+    /// Its value, or else all its words.
+    pub(super) words: String,
+    /// The number of entries after it.
+    pub(super) later_entries: u64,
+    /// Whether the server has crashed, so that only its disk has the entry.
+    pub(super) is_faded: bool,
+    /// What a screen reader says.
+    pub(super) sentence: String,
+}
+
+impl CopyView {
+    /// Returns `Oslo`, or `Oslo +2`. To fit into this width, only the words are shortened.
+    pub(super) fn label(&self, width: f64) -> String {
+        let more = if self.later_entries == 0 { String::new() } else { format!(" +{}", self.later_entries) };
+        fitted(&self.words, width - text_width(&more)) + &more
+    }
+}
+
+/// Returns the copy of a server. `key` is the key whose value stands in the servers.
+pub(super) fn copy_view(context: &StageContext, machine: &Machine, key: Option<&str>) -> Option<CopyView> {
+    let world = context.analysis.world;
+    // A follower's copy lasts until its leader commits, whomever the follower itself reaches.
+    let committer = active_leader(world, machine).map_or(machine.id(), |leader| leader.id());
+    if !context.explains(Part::Logs) || context.analysis.is_by_hand() || context.is_brief_at(committer) {
+        return None;
+    }
+    let log = log_of(machine);
+    let open = log.iter_from(ever_known_commit(world, machine).next());
+    let (entry, write) = open.filter(|entry| !has_only_term(world, entry.id())).find_map(|entry| {
+        let write = command(entry).filter(|command| !matches!(command.op, Op::Get { .. }))?;
+        Some((entry, write))
+    })?;
+
+    // A value alone is read as the next value in the server's middle.
+    let value = value_alone(&context.names, write.request, &write.op).filter(|_| key == Some(write.op.key()));
+    let words = value.unwrap_or_else(|| fitted(&context.names.entry_words()(&entry.payload), SUBJECT_WIDTH));
+    let later_entries = log.last().index.0 - entry.index.0;
+    Some(CopyView {
+        entry: entry.id(),
+        words,
+        later_entries,
+        is_faded: machine.node().is_none(),
+        sentence: sentence(context, entry.id(), later_entries),
+    })
+}
+
+/// Returns the last index that a server knows to be committed, or knew before a restart. Without the second part, a
+/// restarted server would show the first write of the whole run.
+fn ever_known_commit(world: &World, machine: &Machine) -> Index {
+    let (known, earlier) = (machine.known_commit(), machine.highest_commit_at_crash());
+    if earlier <= known {
+        return known;
+    }
+    // After a lost disk, or in a run without a rule, other entries may have taken those indexes.
+    known.max(earlier.min(committed_up_to(world, log_of(machine))))
+}
+
+fn sentence(context: &StageContext, entry: EntryId, later_entries: u64) -> String {
+    let entry = entry_name(context, entry);
+    let committed = committed_word(context.screen.parts);
+    if later_entries == 0 {
+        // Translators: this is said of a server. {entry} is “city = Oslo”, and {committed} is "committed" or "final".
+        return tr!("has {entry}, not known to be {committed}");
+    }
+    trn!(
+        "has {entry} and 1 more entry, not known to be {committed}",
+        "has {entry} and {count} more entries, not known to be {committed}",
+        later_entries as usize,
+        count = later_entries
+    )
+}
