@@ -35,7 +35,7 @@ async function visit({ scenarios, lessons, language }) {
   };
   const check = async (place) => {
     found.moments++;
-    found.badges += all("[data-picture=count], [data-picture=tag]").length;
+    found.badges += all("[data-picture=count], [data-picture=tag], [data-picture=copy]").length;
     const faults = window.overlaps();
     found.faults.push(...faults.map((fault) => `${place}: ${fault}`));
     await window.onPage?.(place);

@@ -2,7 +2,7 @@
 
 use mini_raft_protocol::{Fact, Node, NodeId, RoleName, RoleReason, Switchable, Term};
 use mini_raft_sim::cluster::{Event, EventKind, Machine, Status, World};
-use mini_raft_sim::servers::{are_connected, log_of, works};
+use mini_raft_sim::servers::{log_of, works};
 
 use super::Analysis;
 use super::poll::vote_of;
@@ -178,16 +178,14 @@ pub fn following(world: &World, machine: &Machine) -> Option<Following> {
     })
 }
 
-/// Returns the leader that leads a server now: both run, their link works in both directions, and the server follows
-/// this leader in its term. A learner follows too.
-pub(crate) fn active_leader<'a>(world: &'a World, machine: &Machine) -> Option<&'a Node<Switchable>> {
+/// Returns the leader that a server follows and hears: both run, and are in the same term. A learner follows too.
+pub(crate) fn heard_leader<'a>(world: &'a World, machine: &Machine) -> Option<&'a Node<Switchable>> {
     let follower = machine.node().filter(|node| node.role() == RoleName::Follower)?;
     let leader = world.machine(follower.leader()?)?.node()?;
-    let is_led = machine.status() == Status::Running
+    let hears = machine.status() == Status::Running
         && leader.current_term() == follower.current_term()
-        && silence(world, follower, leader.id()).is_none()
-        && are_connected(world, leader.id(), follower.id());
-    is_led.then_some(leader)
+        && silence(world, follower, leader.id()).is_none();
+    hears.then_some(leader)
 }
 
 /// Returns why a follower no longer hears this leader. `None` if it does, or if nothing is known of the leader.

@@ -23,8 +23,6 @@ use crate::graphics::plane::{LineSegment, Point, Rectangle};
 
 /// The radius of a node with its timer, in the units in which a node is drawn; see [`Geometry::scale`].
 pub const NODE_RADIUS: f64 = 54.0;
-/// The radius of the space that a node needs with its power button and its halo, in the same units.
-const NODE_REACH: f64 = 63.0;
 /// How far a crown reaches above the centre, with its stroke.
 const CROWN_REACH: f64 = 69.0;
 /// How far its middle is above the centre, and its height with its tip.
@@ -33,8 +31,6 @@ const CROWN_HEIGHT: f64 = 17.0;
 const CROWN_WIDTH: f64 = 34.0;
 /// Other things keep this many pixels away from a node's timer.
 const NODE_CLEARANCE: f64 = 3.0;
-/// A narrow stage cannot spare the room of the halo.
-const NARROW_NODE_REACH: f64 = 57.0;
 /// The scale at which the words in a node can be read. A node is smaller only if the stage has no room.
 const SCALE_READABLE: f64 = 0.8;
 /// On a lower stage, as on a phone, the nodes shrink, so that their links keep room for messages.
@@ -293,11 +289,6 @@ impl Geometry {
         groups.iter().any(|group| group.contains(&NodeId(one)) != group.contains(&NodeId(other)))
     }
 
-    /// The radius of the space that a node needs with its power button and its halo.
-    pub fn node_reach(&self) -> f64 {
-        self.scale * if self.is_narrow() { NARROW_NODE_REACH } else { NODE_REACH }
-    }
-
     /// The distance from the centre of a node to the ends of its lanes.
     pub fn node_radius(&self) -> f64 {
         NODE_RADIUS * self.scale
@@ -332,13 +323,18 @@ mod tests {
     const SIZES: [(f64, f64); 5] =
         [(1084.0, 556.0), (390.0, 420.0), (360.0, 360.0), (1900.0, 900.0), (700.0, 900.0)];
 
+    /// The radius of the space that a node needs with its power button and its halo. A narrow stage cannot spare the halo.
+    fn node_reach(geometry: &Geometry) -> f64 {
+        geometry.scale * if geometry.is_narrow() { 57.0 } else { 63.0 }
+    }
+
     /// Every node, with its ring and badge, is on the stage and touches no other, for every size of cluster.
     #[test]
     fn nodes_fit_and_stand_apart() {
         for (width, height) in SIZES.into_iter().chain([(700.0, 280.0), (460.0, 180.0), (360.0, 228.0)]) {
             for nodes in 1..=9 {
                 let geometry = Geometry::new(width, height, nodes);
-                let reach = geometry.node_reach();
+                let reach = node_reach(&geometry);
                 for node in 0..nodes {
                     let at = geometry.node(node);
                     assert!(at.x >= reach && at.x <= width - reach, "{nodes} on {width}: {at:?}");
@@ -517,7 +513,7 @@ mod tests {
             let geometry = Geometry::new(width, height, 5);
             for node in 0..5 {
                 let lane = geometry.lane(RouteEnd::Node((node + 4) % 5), RouteEnd::Node((node + 1) % 5));
-                assert!(lane.distance(geometry.node(node)) > geometry.node_reach(), "{node} on {width}");
+                assert!(lane.distance(geometry.node(node)) > node_reach(&geometry), "{node} on {width}");
             }
         }
     }

@@ -131,7 +131,7 @@ fn messages(row: &[MessageShape]) -> AnyView {
     for (position, shape) in row.iter().enumerate() {
         let x = x_in_row(position, row.len(), MESSAGE_DISTANCE);
         all += &format!(
-            r#"<g class="message" data-hue="1" transform="translate({x} 4)">{}{}</g>"#,
+            r#"<g class="message" data-hue="1" transform="translate({x} 5)">{}{}</g>"#,
             shapes::draw_nose(shape, UPWARDS),
             shapes::draw(shape)
         );

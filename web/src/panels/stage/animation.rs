@@ -23,7 +23,7 @@ use mini_raft_presenter::stage_layout::messages_in_flight::{
 };
 use web_sys::Element;
 
-use super::canvas::{Canvas, Sprite};
+use super::canvas::{Canvas, Nose, Sprite};
 use super::messages::{LAYER, MessageElement};
 use crate::browser::{media_matches, prefers_reduced_motion};
 use crate::state::{Dispatcher, use_dispatcher};
@@ -192,6 +192,7 @@ impl Animation {
         let Some(canvas) = &mut self.canvas else { return };
         let mut pills = Vec::new();
         let mut on_top = Vec::new();
+        let mut noses = Vec::new();
         let mut paints_left = budget;
         for (flight, slot, at) in pictures {
             let shown = &mut self.shown[slot];
@@ -207,7 +208,7 @@ impl Animation {
             let Some(sprite) = &shown.sprite else { continue };
             if !flight.is_quiet && (has_label || flights.len() <= NOSES_MAX) {
                 let heading = self.moving_labels.heading(flight.id).unwrap_or(flight.heading);
-                canvas.draw_nose(shown.body.nose(heading), at, hue);
+                noses.push(Nose { body: shown.body, at, heading, hue, has_label });
             }
             // On a canvas, later drawings cover earlier ones. So only plain marks are drawn now, and the rest waits.
             if selected == Some(flight.id) || flight.motion == Motion::Held {
@@ -223,6 +224,7 @@ impl Animation {
         if paints_left == 0 {
             self.dispatcher.wake();
         }
+        canvas.draw_noses(&noses);
         self.draw_upper_layers(&pills, &on_top, is_playing);
     }
 

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use leptos::prelude::*;
 use mini_raft_presenter::graphics::plane::{Point, Rectangle};
 use mini_raft_presenter::graphics::term_colour::HUES;
-use mini_raft_presenter::panels::stage::shapes::reach;
+use mini_raft_presenter::panels::stage::shapes::{Body, reach};
 use mini_raft_presenter::panels::stage::timers::TimerRing;
 use mini_raft_presenter::stage_layout::geometry::Geometry;
 use mini_raft_presenter::stage_layout::messages_in_flight::MessageShape;
@@ -28,6 +28,15 @@ const SPRITES_MAX: usize = 300;
 
 /// The picture of a message.
 pub(super) type Sprite = Rc<HtmlCanvasElement>;
+
+/// A message that gets a nose.
+pub(super) struct Nose {
+    pub(super) body: Body,
+    pub(super) at: Point,
+    pub(super) heading: Point,
+    pub(super) hue: Option<u8>,
+    pub(super) has_label: bool,
+}
 
 /// The canvas, and the pictures that are copied to it.
 #[derive(Debug)]
@@ -138,16 +147,23 @@ impl Canvas {
         self.surface.context.set_global_alpha(1.0);
     }
 
-    /// Draws the nose of the message with this centre. The corners are in the units of the message's shape.
-    pub(super) fn draw_nose(&self, corners: [Point; 3], at: Point, hue: Option<u8>) {
+    /// Draws the noses of messages. A mark under a label gets none, which would seem to be that label's.
+    pub(super) fn draw_noses(&self, noses: &[Nose]) {
         let context = &self.surface.context;
-        context.begin_path();
-        for corner in corners {
-            let Point { x, y } = at.moved(corner, self.scale);
-            context.line_to(x * self.density, y * self.density);
+        let is_under = |mark: &Nose, label: &Nose| {
+            let offset =
+                Point { x: (mark.at.x - label.at.x) / self.scale, y: (mark.at.y - label.at.y) / self.scale };
+            !mark.has_label && label.has_label && label.body.covers(offset)
+        };
+        for nose in noses.iter().filter(|nose| !noses.iter().any(|other| is_under(nose, other))) {
+            context.begin_path();
+            for corner in nose.body.nose(nose.heading) {
+                let Point { x, y } = nose.at.moved(corner, self.scale);
+                context.line_to(x * self.density, y * self.density);
+            }
+            context.set_fill_style_str(&self.colours[usize::from(nose.hue.unwrap_or(HUES))].nose);
+            context.fill();
         }
-        context.set_fill_style_str(&self.colours[usize::from(hue.unwrap_or(HUES))].nose);
-        context.fill();
     }
 
     /// Draws each election timer as an arc around its server. `timer.left` is the fraction of the timeout that remains.

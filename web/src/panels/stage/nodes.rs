@@ -31,7 +31,7 @@ const TINY: f64 = 0.52;
 /// The radii of a node's circles, in the units of its drawing.
 const HALO_RADIUS: i32 = 59;
 const SHADOW_RADIUS: i32 = 54;
-const INNER_RADIUS: i32 = 47;
+const INNER_RADIUS: i32 = 48;
 const TICK_RADIUS: i32 = 17;
 
 #[component]

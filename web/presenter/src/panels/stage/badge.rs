@@ -1,9 +1,9 @@
 //! Builds and draws the *badge*, the small box of at most two rows on the lower edge of a server.
 //!
-//! A badge shows counts, or else tags, or else the server's [copy](super::copies) of a write. A *count* is the server's progress towards a majority, as a dot for
-//! each voter and a line after as many as are needed: `●●○|○○`. Votes are diamonds, and a count that does not fit
-//! becomes `2/5`. A *tag* is a few words, such as "stepped down". The answers of *What if …*, which the user has
-//! asked for, replace them all.
+//! A badge shows counts, or else tags, or else the server's [copy](super::copies) of a write. A *count* is the server's
+//! progress towards a majority, as a dot for each voter and a line after as many as are needed: `●●○|○○`. Votes are
+//! diamonds, and a count that does not fit becomes `2/5`. A *tag* is a few words, such as "stepped down". The answers of
+//! *What if …*, which the user has asked for, replace them all.
 //!
 //! If a leader's one row of dots counts its copy, the dots lie in that copy, so that they say what they count. They
 //! stand after its words, or else below them.
@@ -175,7 +175,12 @@ pub fn sample_badge(rows: usize, width_max: f64) -> Picture {
 
 /// Returns a copy for the legend.
 pub fn sample_copy(width_max: f64) -> Picture {
-    let copy = CopyView { entry: EntryId::new(1, 1), words: "Oslo".to_owned(), ..CopyView::default() };
+    let copy = CopyView {
+        entry: EntryId::new(1, 1),
+        words: "Oslo".to_owned(),
+        later_entries: 2,
+        ..CopyView::default()
+    };
     let badge = Badge { node: 0, hue: None, counts: Vec::new(), tags: Vec::new(), copy: Some(copy) };
     // Scripts must not take it for the copy of a server.
     Picture { copy_of: None, ..badge.draw_at_origin(width_max).0 }
@@ -291,7 +296,7 @@ impl Badge {
         let mut figures = Vec::new();
         let mut widest_row = 0.0_f64;
         for (row, words) in lines.iter().enumerate() {
-            widest_row = widest_row.max(draw_words(words, y(row), room, &mut figures));
+            widest_row = widest_row.max(draw_words(words, self.copy.is_none(), y(row), room, &mut figures));
         }
         for (row, dots) in (lines.len()..).zip(&self.counts) {
             let label = self.copy_beside_dots(room).unwrap_or_else(|| dots.label());
@@ -342,11 +347,11 @@ fn words_width(words: &str) -> f64 {
     TEXT_SIZE * text_width(words) + WORDS_MARGIN
 }
 
-/// Draws a row of words, and returns its width.
-fn draw_words(words: &str, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 {
+/// Draws a row of words, and returns its width. Only a tag may begin with a drawn sign: a user's value stays text.
+fn draw_words(words: &str, is_tag: bool, y: f64, room: f64, figures: &mut Vec<Figure>) -> f64 {
     let width = room.min(words_width(words));
     let baseline = y + BASELINE;
-    if let Some(rest) = words.strip_prefix('≠') {
+    if is_tag && let Some(rest) = words.strip_prefix('≠') {
         let at = Point { x: UNEQUAL_SIGN_WIDTH / 2.0, y: baseline };
         figures.push(Figure::line("", rest.trim_start(), at, room - UNEQUAL_SIGN_WIDTH));
         let start = Point { x: UNEQUAL_SIGN_START.x - width / 2.0, y: y + UNEQUAL_SIGN_START.y };
@@ -364,7 +369,7 @@ fn draw_count(row: &Row, label: &str, indent: f64, y: f64, room: f64, figures: &
     let count = &row.count;
     let Some(dots) = Dots::of(count, indent, room) else {
         let digits = format!("{label} {}/{}", count.arrived(), count.answers.len());
-        return draw_words(digits.trim_start(), y, room, figures);
+        return draw_words(digits.trim_start(), false, y, room, figures);
     };
     if !label.is_empty() {
         let at = Point { x: dots.left - indent / 2.0, y: y + LABEL_BASELINE };

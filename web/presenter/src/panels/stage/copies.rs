@@ -12,7 +12,7 @@ use mini_raft_sim::servers::{committed_up_to, log_of};
 use super::scene::{SUBJECT_WIDTH, StageContext};
 use super::tally::entry_name;
 use crate::analysis::data::{command, has_only_term};
-use crate::analysis::role::active_leader;
+use crate::analysis::role::heard_leader;
 use crate::graphics::text_width::{fitted, text_width};
 use crate::text::labels::{committed_word, value_alone};
 use crate::{tr, trn};
@@ -39,11 +39,11 @@ impl CopyView {
     }
 }
 
-/// Returns the copy of a server. `key` is the key whose value stands in the servers.
+/// Returns the copy of a server. `key` is the key whose value stands in its middle, if it has one there.
 pub(super) fn copy_view(context: &StageContext, machine: &Machine, key: Option<&str>) -> Option<CopyView> {
     let world = context.analysis.world;
     // A follower's copy lasts until its leader commits, whomever the follower itself reaches.
-    let committer = active_leader(world, machine).map_or(machine.id(), |leader| leader.id());
+    let committer = heard_leader(world, machine).map_or(machine.id(), |leader| leader.id());
     if !context.explains(Part::Logs) || context.analysis.is_by_hand() || context.is_brief_at(committer) {
         return None;
     }

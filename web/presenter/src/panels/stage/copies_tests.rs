@@ -78,6 +78,7 @@ fn only_a_set_of_the_shown_key_has_its_value_alone() {
     let request = |op| ClusterMsg::Request { op, to: None, once: false };
     for (msg, words) in [
         (set("pet", "cat"), "pet = cat"),
+        (set("city", "≠5"), "≠5"),
         (set("city", " "), "city =  "),
         (request(Op::Append { key: "city".into(), value: "!".into() }), "city += !"),
         (request(Op::Delete { key: "city".into() }), "delete city"),
@@ -113,9 +114,9 @@ fn a_crash_keeps_the_copy_and_no_restart_brings_back_an_older_one() {
     let mut session = split_after(set("city", "Rome"));
     for _ in 0..2 {
         session.update(ClusterMsg::Crash(1));
-        assert_eq!(copies(&session)[1], "node-1: (faded) Rome");
+        assert_eq!(copies(&session)[1], "node-1: (faded) city = Rome");
         session.update(ClusterMsg::Restart(1));
-        assert_eq!(copies(&session)[1], "node-1: Rome");
+        assert_eq!(copies(&session)[1], "node-1: city = Rome");
     }
 }
 
@@ -169,10 +170,10 @@ fn no_open_question_has_a_copy_or_a_coloured_link() {
 #[test]
 fn in_a_hurried_run_only_a_copy_that_lasts_is_shown() {
     let mut stuck = split_after(set("city", "Rome"));
-    // node-1 reaches no majority itself, but its leader does.
+    // node-1 reaches nobody, but it hears a leader that has a majority.
     let mut brief = five_servers();
     run_to(&mut brief, 200);
-    (2..5).for_each(|other| brief.update(ClusterMsg::CutBoth(1, other)));
+    [0, 2, 3, 4].into_iter().for_each(|to| brief.update(ClusterMsg::Cut { from: 1, to }));
     (300..400)
         .find(|ms| {
             run_to(&mut brief, *ms);

@@ -175,9 +175,9 @@ impl Labels {
                 for step in directions {
                     let moved = Rectangle { centre: start.moved(heading, step * f64::from(steps)), ..area };
                     let moved = self.on_stage(moved);
-                    let is_free = !overlaps_any(&self.kept_clear, &moved)
-                        && !overlaps_any(words, &moved)
-                        && !overlaps_any(words, &self.nose(moved, flight));
+                    let is_free = [moved, self.nose(moved, flight)]
+                        .iter()
+                        .all(|part| !overlaps_any(&self.kept_clear, part) && !overlaps_any(words, part));
                     if is_free && self.clearance(&moved) >= clearance {
                         return Some(moved);
                     }

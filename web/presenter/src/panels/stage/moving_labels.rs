@@ -17,7 +17,7 @@ use mini_raft_protocol::{Payload, RoleName};
 use mini_raft_sim::cluster::{Endpoint, Flight, World};
 
 use super::badge::row_area;
-use super::shapes::size_of_shape;
+use super::shapes::{Body, size_of_shape};
 use crate::analysis::servers;
 use crate::analysis::visitor::people;
 use crate::graphics::plane::{LineSegment, Point, Rectangle};
@@ -83,7 +83,7 @@ impl MovingLabels {
     /// Returns the direction of a message's label. On a way that bends, it may differ from that of the message.
     pub fn heading(&self, id: u64) -> Option<Point> {
         let Label { way, at, .. } = self.labels.iter().find(|label| label.flight.id == id)?;
-        way.iter().min_by(|a, b| a.distance(*at).total_cmp(&b.distance(*at))).map(LineSegment::heading)
+        Some(heading_at(way, *at))
     }
 
     /// Moves the labels to the present moment, and decides for the messages that have left since the last frame. `taken`
@@ -170,7 +170,7 @@ fn candidates_of(placed: &PlacedFlight, session: &PageSession, obstacles: &Obsta
     let mut candidates = Vec::new();
     for pill in pills {
         let size = size_of_shape(&pill, stage.geometry.text_scale());
-        let Some(track) = obstacles.longest_free_part(&way, size) else { continue };
+        let Some(track) = obstacles.longest_free_part(&way, size, Body::of(&pill)) else { continue };
         let is_short = needs_words || value.as_ref() == Some(&pill);
         // On only one half of its way, a label would seem to come from a third server, or to go there.
         if is_short || track.contains(&HALFWAY) {
@@ -188,6 +188,11 @@ fn candidates_of(placed: &PlacedFlight, session: &PageSession, obstacles: &Obsta
         }
     }
     candidates
+}
+
+fn heading_at(way: &[LineSegment], at: Point) -> Point {
+    let piece = way.iter().min_by(|a, b| a.distance(at).total_cmp(&b.distance(at)));
+    piece.map(LineSegment::heading).unwrap_or_default()
 }
 
 /// Whether a message is on its way to a server that runs, over a link that works.
@@ -278,7 +283,8 @@ impl Obstacles<'_> {
         let geometry = &session.player.stage.geometry;
         let mut areas = taken.to_vec();
         areas.extend((0..geometry.nodes).map(|node| geometry.power_button(node)));
-        // On a small phone, the copy of the top server blocks the only link that has room for words.
+        // On a small phone, the copy of the top server blocks the only link that has room for words. So there, its
+        // place is kept only while a write may come.
         let has_write = may_copy_write(world);
         let expects_copies = has_write || !geometry.is_narrow();
         for server in servers(world) {
@@ -293,14 +299,24 @@ impl Obstacles<'_> {
         Obstacles { geometry, areas }
     }
 
-    /// Returns the longest part of a way along which a label of this size touches nothing.
-    fn longest_free_part(&self, way: &[LineSegment], size: (f64, f64)) -> Option<RangeInclusive<f64>> {
+    /// Returns the longest part of a way along which a label of this size touches nothing. Its nose may reach the edge of
+    /// its receiver.
+    fn longest_free_part(
+        &self,
+        way: &[LineSegment],
+        size: (f64, f64),
+        body: Body,
+    ) -> Option<RangeInclusive<f64>> {
         let steps = (length(way) / STEP).ceil().max(1.0);
         let mut longest: Option<RangeInclusive<f64>> = None;
         let mut free_since = None;
         for step in 0..=steps as u32 {
             let part = f64::from(step) / steps;
-            if !self.is_free(Rectangle { centre: along(way, part), width: size.0, height: size.1 }) {
+            let centre = along(way, part);
+            let [tip, ..] = body.nose(heading_at(way, centre));
+            let tip = centre.moved(tip, self.geometry.text_scale());
+            let is_nose_hidden = self.areas.iter().any(|area| area.distance(tip) <= 0.0);
+            if is_nose_hidden || !self.is_free(Rectangle { centre, width: size.0, height: size.1 }) {
                 free_since = None;
                 continue;
             }

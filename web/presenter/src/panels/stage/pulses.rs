@@ -34,7 +34,12 @@ pub fn pulses(session: &PageSession, badges: &[Badge], before: &[Badge]) -> Vec<
 fn committed_copy(session: &PageSession, old: &Badge) -> Option<Pulse> {
     let entry = old.copy.as_ref()?.entry;
     let server = session.analysis().node(NodeId(old.node))?;
-    (server.commit_index() >= entry.index && is_committed(session.world(), entry)).then(|| {
+    // A snapshot may already have taken the entry's place.
+    let is_same = server
+        .log()
+        .term_at(entry.index)
+        .map_or_else(|| is_committed(session.world(), entry), |term| term == entry.term);
+    (server.commit_index() >= entry.index && is_same).then(|| {
         let (picture, area) = old.draw(&session.player.stage.geometry);
         Pulse { shape: "copy", area, hue: picture.hue }
     })

@@ -114,7 +114,7 @@ pub(super) fn describe(
         }
         _ => Vec::new(),
     };
-    let copy = copy_view(context, machine, key);
+    let copy = copy_view(context, machine, key.filter(|_| value.is_some()));
     let mut face = Face { value, lit_term: None, counts, tags, copy, report: None, is_deposed, is_wrong };
     if sentences.is_empty() {
         return face;

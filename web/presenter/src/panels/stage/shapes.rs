@@ -31,12 +31,12 @@ const PILL_WORDS_MARGIN: f64 = 4.0;
 const PILL_TEXT: &str = r#"<text y="4.4"></text>"#;
 
 /// The length and half the width of a *nose*, the arrowhead that shows where a message goes.
-pub(super) const NOSE_LENGTH: f64 = 12.0;
-const NOSE_HALF_WIDTH: f64 = 6.5;
-/// How far a nose reaches under its message, so that both look like one thing.
-const NOSE_ROOT: f64 = 2.0;
+pub(super) const NOSE_LENGTH: f64 = 10.0;
+const NOSE_HALF_WIDTH: f64 = 6.0;
+/// The distance of a nose from its message. Joined to a dot, it would look like a comet's tail, and so point backwards.
+const NOSE_GAP: f64 = 1.5;
 /// The radius of the circle that stands for a diamond when its nose is placed.
-const DIAMOND_RADIUS: f64 = 12.5;
+const DIAMOND_RADIUS: f64 = 12.0;
 
 /// Half the height of the area in which a click hits a message.
 const HIT_RADIUS: f64 = 14.0;
@@ -134,19 +134,23 @@ impl Body {
         }
     }
 
+    /// Whether it covers this point, which is measured from its centre.
+    pub fn covers(self, point: Point) -> bool {
+        point.x.abs() < self.half_width && point.y.abs() < self.half_height
+    }
+
     /// Returns the corners of its nose, from its centre: the tip, and the two ends of the base.
     pub fn nose(self, heading: Point) -> [Point; 3] {
         let Body { half_width, half_height, corner_radius: radius } = self;
-        let half_base = NOSE_HALF_WIDTH.min(half_height);
         let (across, down) = (heading.x.abs(), heading.y.abs());
         // On a slanted way, the body would hide half of the nose, and the rest would point elsewhere. So the nose begins
         // where its whole base has passed the body: its top or bottom, its side, or its corner.
-        let edge = ((half_height + half_base * across) / down)
-            .min((half_width + half_base * down) / across)
+        let edge = ((half_height + NOSE_HALF_WIDTH * across) / down)
+            .min((half_width + NOSE_HALF_WIDTH * down) / across)
             .min((half_width - radius) * across + (half_height - radius) * down + radius);
-        let base = Point::default().moved(heading, edge - NOSE_ROOT);
-        let sideways = Point { x: -heading.y, y: heading.x };
-        [base.moved(heading, NOSE_LENGTH), base.moved(sideways, half_base), base.moved(sideways, -half_base)]
+        let base = Point::default().moved(heading, edge + NOSE_GAP);
+        let corner = |side: f64| base.moved(Point { x: -heading.y, y: heading.x }, side * NOSE_HALF_WIDTH);
+        [base.moved(heading, NOSE_LENGTH), corner(1.0), corner(-1.0)]
     }
 }
 
@@ -320,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn a_nose_touches_its_message_and_is_not_hidden_by_it_in_any_direction() {
+    fn a_nose_is_just_ahead_of_its_message_in_every_direction() {
         let pill = |words: &str, look| MessageShape::Pill { words: words.to_owned(), look };
         let pills =
             [pill("vote for me?", PillLook::Request), pill("Oslo", PillLook::Entry(EntryLook::open(1)))];
@@ -334,7 +338,7 @@ mod tests {
                 let gap = |point| inner.distance(point) - body.corner_radius;
                 let base = (0..=20).map(|step| gap(left.towards(right, f64::from(step) / 20.0)));
                 let nearest = base.fold(f64::INFINITY, f64::min);
-                assert!((-NOSE_ROOT - 1e-6..1.0).contains(&nearest), "{shape:?} at {degrees}°: {nearest}");
+                assert!((0.0..NOSE_GAP + 3.0).contains(&nearest), "{shape:?} at {degrees}°: {nearest}");
                 assert!(gap(tip) > NOSE_LENGTH / 2.0, "{shape:?} at {degrees}°");
             }
         }

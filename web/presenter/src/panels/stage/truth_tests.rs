@@ -205,7 +205,7 @@ fn judge_copies(run: &RandomRun, verdicts: &mut Verdicts) {
             continue;
         };
         let value = match op {
-            Op::Set { key: own, value } if key.as_ref() == Some(own) => Some(value),
+            Op::Set { key: own, value } if key.as_ref() == Some(own) && face.value.is_some() => Some(value),
             _ => None,
         };
         let are_words_right = match value {

@@ -22,14 +22,16 @@ use crate::stage_layout::geometry::Geometry;
 use crate::{t, tr};
 
 /// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.
-pub const WIDTH: f64 = 92.0;
+pub const WIDTH: f64 = 90.0;
 const SIZE_MAX: f64 = 26.0;
+/// In a large server, the value stands exactly in the middle, where its key gets this much more room.
+const EXTRA_WIDTH_OF_LARGE: f64 = 5.0;
 /// The least size in pixels that a value keeps beside a key which it does not need.
-const SIZE_BESIDE_KEY_MIN: f64 = 17.0;
+const SIZE_BESIDE_KEY_MIN: f64 = 18.0;
 /// Its largest font beside a key, in the units of the drawing. With it, short and long values look alike.
 const SIZE_BESIDE_KEY_MAX: f64 = 22.0;
 /// The share of its room that a value fills, if the size of its font allows.
-const VALUE_FILL: f64 = 0.92;
+const VALUE_FILL: f64 = 0.94;
 /// The shares of their estimated widths that a key and the last line are expected to need.
 const KEY_WIDTH_FACTOR: f64 = 0.9;
 const LAST_LINE_WIDTH_FACTOR: f64 = 0.9;
@@ -159,7 +161,8 @@ pub(super) fn value_view(context: &StageContext, machine: &Machine, key: &str) -
 
     // Key and value share the room in the smallest font, and then the font grows. Unless the key comes first, it is
     // added only if it still fits.
-    let font_min = context.geometry.node_font().ceil();
+    let key_font = context.geometry.node_font();
+    let font_min = key_font.ceil();
     let room = WIDTH / font_min / NARROWEST;
     let key_room = (room - text_width(words) - text_width(": ")).max(KEY_SHARE_MAX * room).min(KEY_WIDTH_MAX);
     let prefix = format!("{}: ", fitted(key, key_room));
@@ -167,16 +170,20 @@ pub(super) fn value_view(context: &StageContext, machine: &Machine, key: &str) -
         fitted(words, if is_key_first { room - KEY_WIDTH_FACTOR * text_width(&prefix) } else { room });
     let quotes_width = if is_quoted { text_width("“”") } else { 0.0 };
     let width = text_width(&words) + quotes_width;
-    let size_beside_key = room_beside(&prefix, font_min) / width;
+    let geometry = context.geometry;
+    let extra_room = if geometry.has_large_nodes() { EXTRA_WIDTH_OF_LARGE } else { 0.0 };
+    let size_beside_key = ((room_beside(&prefix, key_font) + extra_room) / width)
+        .min(SIZE_BESIDE_KEY_MAX.max(font_min))
+        .floor();
     // From the last row of a hall, only the largest words can be read.
     let stays_large =
-        !context.screen.is_on_projector && size_beside_key * context.geometry.scale >= SIZE_BESIDE_KEY_MIN;
+        !context.screen.is_on_projector && size_beside_key * geometry.scale >= SIZE_BESIDE_KEY_MIN;
     let shows_key = is_key_first || ((needs_key || stays_large) && size_beside_key >= font_min);
     let prefix = if shows_key { prefix } else { String::new() };
     let size_max = if is_set { SIZE_MAX } else { font_min };
-    let size = if shows_key { size_beside_key.min(SIZE_BESIDE_KEY_MAX) } else { VALUE_FILL * WIDTH / width };
+    let size = if shows_key { size_beside_key } else { VALUE_FILL * WIDTH / width };
     let size = size.min(size_max).max(font_min) as u8;
-    let is_condensed = width * font_min > room_beside(&prefix, font_min);
+    let is_condensed = width * font_min > room_beside(&prefix, key_font) + extra_room;
 
     let sentence = tr!(
         "{key} is {value}",

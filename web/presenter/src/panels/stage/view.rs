@@ -2,9 +2,10 @@
 //! need them, too.
 
 use mini_raft_course::parts::Part;
+use mini_raft_sim::servers::are_connected;
 
 use super::scene::StageContext;
-use crate::analysis::role::active_leader;
+use crate::analysis::role::heard_leader;
 use crate::cluster_view::nodes::{LaneView, StageView};
 use crate::graphics::node_state::NodeState;
 use crate::graphics::term_colour::hue;
@@ -43,7 +44,8 @@ pub(super) fn led_links(context: &StageContext) -> Vec<LedLink> {
     }
     let world = context.analysis.world;
     let links = world.machines().iter().filter_map(|machine| {
-        let leader = active_leader(world, machine)?;
+        let leader =
+            heard_leader(world, machine).filter(|leader| are_connected(world, leader.id(), machine.id()))?;
         Some(LedLink { leader: leader.id().0, follower: machine.id().0, hue: hue(leader.current_term().0)? })
     });
     links.collect()

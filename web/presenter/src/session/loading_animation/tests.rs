@@ -129,7 +129,7 @@ fn server(node: usize, frames: &[Frame]) -> String {
         let shown = during(first, same.len(), frames.len());
         let sign = match state {
             NodeState::Leader => format!(r#"<path class="node-crown" d="{CROWN}"/>"#),
-            NodeState::Candidate => r#"<circle class="node-dashes" r="47"/>"#.to_owned(),
+            NodeState::Candidate => r#"<circle class="node-dashes" r="48"/>"#.to_owned(),
             _ => String::new(),
         };
         let (role, short, long) =
