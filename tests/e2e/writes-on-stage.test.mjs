@@ -59,7 +59,7 @@ function inkAroundMarks() {
   return [...document.querySelectorAll('[data-message][data-motion="flying"]')].map((message) => {
     const [from, to] = [message.dataset.from, message.dataset.to].map((name) => middle(document.querySelector(`[data-node="${name}"] .node-body`)));
     const { x, y } = middle(message.querySelector(".hit"));
-    const step = (10 * message.getScreenCTM().a) / Math.hypot(to.x - from.x, to.y - from.y);
+    const step = (11 * message.getScreenCTM().a) / Math.hypot(to.x - from.x, to.y - from.y);
     const hasInk = (side) => canvas.getContext("2d").getImageData(x + side * step * (to.x - from.x) - left, y + side * step * (to.y - from.y) - top, 1, 1).data[3] > 0;
     return { ahead: hasInk(1), behind: hasInk(-1) };
   });

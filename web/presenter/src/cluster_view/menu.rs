@@ -247,7 +247,7 @@ mod tests {
     use crate::cluster_view::nodes::LaneView;
 
     fn stage(roles: &[NodeState]) -> StageView {
-        let lane = |from, to| LaneView { from, to, cut: false, is_broken: false, selected: false };
+        let lane = |from, to| LaneView { from, to, ..LaneView::default() };
         StageView {
             nodes: (0..)
                 .zip(roles)

@@ -7,7 +7,7 @@ use mini_raft_sim::servers;
 
 use super::run_source::RunSource;
 use crate::analysis::membership::{MemberKind, is_idle_outsider, member};
-use crate::analysis::role::is_deposed;
+use crate::analysis::role::{heard_leader, is_deposed};
 use crate::graphics::node_state::NodeState;
 use crate::graphics::term_colour::hue;
 use crate::msg::Selection;
@@ -65,7 +65,7 @@ pub struct NodeView {
 }
 
 /// One direction of a link.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LaneView {
     pub from: u32,
     pub to: u32,
@@ -73,6 +73,8 @@ pub struct LaneView {
     /// Whether it delivers nothing: it is cut, or loses every message.
     pub is_broken: bool,
     pub selected: bool,
+    /// The hue of the term whose leader leads over this link.
+    pub led_hue: Option<u8>,
 }
 
 impl NodeView {
@@ -148,8 +150,16 @@ fn lanes(world: &World, selection: Selection) -> Vec<LaneView> {
             cut,
             is_broken: !servers::works(world, NodeId(from), NodeId(to)),
             selected: selection == Selection::Link { from, to },
+            led_hue: led_hue(world, from, to).or_else(|| led_hue(world, to, from)),
         })
         .collect()
+}
+
+/// Returns the hue of a leader's term, if the other server follows it, and their link works in both directions.
+fn led_hue(world: &World, leader: u32, other: u32) -> Option<u8> {
+    let heard = heard_leader(world, world.machine(NodeId(other))?)?;
+    let leads = heard.id().0 == leader && servers::are_connected(world, heard.id(), NodeId(other));
+    hue(heard.current_term().0).filter(|_| leads)
 }
 
 /// Builds the view of a node, apart from its selection, clock and disk. `is_record` says that the events come from real

@@ -159,6 +159,10 @@ impl PageSession {
         for node in &mut view.nodes {
             node.is_asked = self.has_open_question();
         }
+        // Who follows whom may answer a lesson's question, and a message log does not prove it.
+        if !self.screen().parts.has(Part::Roles) || self.withholds_hints() || self.message_log().is_some() {
+            view.lanes.iter_mut().for_each(|lane| lane.led_hue = None);
+        }
         // Scripts find the servers of all other runs as `node-0, leader, term 3`.
         if self.run().began_by_hand {
             let names = self.names();

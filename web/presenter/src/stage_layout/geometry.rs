@@ -16,7 +16,7 @@ use mini_raft_protocol::NodeId;
 
 pub use self::corners::{CLIENT_SIZE, Corners, VisitorSeat};
 use self::crosses::Cross;
-pub(crate) use self::lanes::{ARROW_OFFSET, HALFWAY, along, length};
+pub(crate) use self::lanes::{ARROW_OFFSET, HALFWAY, along, heading_at, length};
 pub use self::sites::{DISTANCE_SIZE, SITE_NAME_SIZE, SiteArea};
 use super::arrangement::Arrangement;
 use crate::graphics::plane::{LineSegment, Point, Rectangle};

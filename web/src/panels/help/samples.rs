@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use mini_raft_presenter::graphics::entry::{EntryView, Mark};
 use mini_raft_presenter::graphics::plane::Point;
 use mini_raft_presenter::panels::help::strings::Sample;
-use mini_raft_presenter::panels::stage::badge::{sample_badge, sample_copy};
+use mini_raft_presenter::panels::stage::badge::sample_badge;
 use mini_raft_presenter::panels::stage::shapes;
 use mini_raft_presenter::stage_layout::messages_in_flight::{EntryLook, MessageShape};
 
@@ -22,6 +22,7 @@ const MESSAGE_DISTANCE: f64 = 30.0;
 const UPWARDS: Point = Point { x: 0.0, y: -1.0 };
 
 const VALUES: &str = r#"<g class="node-text"><text class="node-value" x="-27">7</text><g data-agreement="behind"><text class="node-value">6</text></g><g data-agreement="disagrees"><text class="node-value" x="27">9</text></g></g>"#;
+const COPY: &str = r#"<g class="message"><g data-hue="1" data-look="open"><rect class="copy" x="-35" y="-11" width="70" height="22" rx="5"/><text y="4.4" font-size="12.5">Oslo +2</text></g></g>"#;
 const TINT: &str = r#"<g class="pictures"><path class="tint" d="M-44 -22H14L2 22H-44z"/><path class="crack" d="M14 -22L2 22"/></g>"#;
 const REIGNS: &str = r#"<g class="time-sheet"><path data-look="reign" data-hue="1" d="M-40 -8h30v16h-30z"/><path data-look="gap" d="M-7 0H7"/><path data-look="reign" data-hue="2" d="M10 -8h30v16h-30z"/><text data-about="reign" x="-25" y="4">t1</text><text data-about="reign" x="25" y="4">t2</text></g>"#;
 
@@ -35,9 +36,7 @@ pub(super) fn draw(sample: Sample) -> AnyView {
         Sample::Values => markup(VALUES.to_owned()),
         Sample::Count => badge(1),
         Sample::TwoCounts => badge(2),
-        Sample::Copy => {
-            sheet(view! { <g class="pictures">{picture(sample_copy(BADGE_WIDTH_MAX))}</g> }.into_any())
-        }
+        Sample::Copy => markup(COPY.to_owned()),
         Sample::LedLink => markup(format!(r#"<g class="link-line" data-hue="1">{}</g>"#, lane("", 0))),
         Sample::Tint => markup(TINT.to_owned()),
         Sample::CutLink => markup(format!(r#"<g class="link-line">{}</g>"#, lane("data-broken", 0))),

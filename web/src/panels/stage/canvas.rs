@@ -14,7 +14,6 @@ use mini_raft_presenter::stage_layout::messages_in_flight::MessageShape;
 use web_sys::{Element, HtmlCanvasElement};
 
 use super::sprite::{Surface, paint};
-use crate::browser::set_attribute;
 
 /// The id of the canvas element.
 pub(super) const CANVAS: &str = "animation";
@@ -151,9 +150,7 @@ impl Canvas {
     pub(super) fn draw_noses(&self, noses: &[Nose]) {
         let context = &self.surface.context;
         let is_under = |mark: &Nose, label: &Nose| {
-            let offset =
-                Point { x: (mark.at.x - label.at.x) / self.scale, y: (mark.at.y - label.at.y) / self.scale };
-            !mark.has_label && label.has_label && label.body.covers(offset)
+            label.has_label && !mark.has_label && label.body.covers(label.at, mark.at, self.scale)
         };
         for nose in noses.iter().filter(|nose| !noses.iter().any(|other| is_under(nose, other))) {
             context.begin_path();
@@ -193,7 +190,7 @@ impl Canvas {
 
 /// Reads the colours that the style sheet gives the canvas while it has this hue.
 fn colours_of_hue(element: &Element, hue: u8) -> Colours {
-    set_attribute(element, "data-hue", (hue < HUES).then(|| hue.to_string()).as_deref());
+    let _ = element.set_attribute("data-hue", &hue.to_string());
     let style = window().get_computed_style(element).ok().flatten();
     let read =
         |name| style.as_ref().and_then(|style| style.get_property_value(name).ok()).unwrap_or_default();

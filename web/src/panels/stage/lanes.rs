@@ -6,7 +6,7 @@ use mini_raft_course::parts::Part;
 use mini_raft_presenter::cluster_view::nodes::LaneView;
 use mini_raft_presenter::graphics::plane::translate;
 use mini_raft_presenter::msg::{ClusterMsg, Selection};
-use mini_raft_presenter::panels::stage::view::{LedLink, LinksView};
+use mini_raft_presenter::panels::stage::view::LinksView;
 use mini_raft_presenter::stage_layout::geometry::RouteEnd;
 use mini_raft_presenter::{t, tr};
 use web_sys::{KeyboardEvent, MouseEvent};
@@ -49,7 +49,7 @@ impl Cuts {
 
 /// All links. Together they are one stop for the Tab key, and the arrow keys move between them.
 #[component]
-pub(super) fn Lanes(view: Signal<LinksView>, led: Signal<Vec<LedLink>>) -> impl IntoView {
+pub(super) fn Lanes(view: Signal<LinksView>) -> impl IntoView {
     let shared = use_shared();
     let links = Memo::new(move |_| -> Vec<(u32, u32)> {
         view.read().lanes.iter().map(|lane| (lane.from, lane.to)).filter(|(from, to)| from < to).collect()
@@ -94,7 +94,7 @@ pub(super) fn Lanes(view: Signal<LinksView>, led: Signal<Vec<LedLink>>) -> impl 
             on:keydown=on_key
         >
             <For each=move || links.get() key=|link| *link let((a, b))>
-                <Link view led focused a b/>
+                <Link view focused a b/>
             </For>
         </g>
     }
@@ -102,13 +102,7 @@ pub(super) fn Lanes(view: Signal<LinksView>, led: Signal<Vec<LedLink>>) -> impl 
 
 /// The link between the nodes `a` and `b`, as two lanes. It is hidden if the stage does not draw both in full.
 #[component]
-fn Link(
-    view: Signal<LinksView>,
-    led: Signal<Vec<LedLink>>,
-    focused: RwSignal<(u32, u32)>,
-    a: u32,
-    b: u32,
-) -> impl IntoView {
+fn Link(view: Signal<LinksView>, focused: RwSignal<(u32, u32)>, a: u32, b: u32) -> impl IntoView {
     let is_cut = move |from, to| find(&view.read(), from, to).is_some_and(|lane| lane.cut);
     let cuts = Memo::new(move |_| match (is_cut(a, b), is_cut(b, a)) {
         (false, false) => Cuts::None,
@@ -119,11 +113,11 @@ fn Link(
     let display =
         move || [a, b].iter().any(|end| !view.read().geometry.shows(RouteEnd::Node(*end))).then_some("none");
     let crosses_partition = move || view.read().geometry.are_apart(a, b).then_some("true");
-    let hue = Memo::new(move |_| led.read().iter().find(|link| link.joins(a, b)).map(|link| link.hue));
+    let hue = move || find(&view.read(), a, b)?.led_hue;
     view! {
-        <g class="link-line" display=display data-hue=move || hue.get() data-apart=crosses_partition data-cuts=move || cuts.get().name() data-idle=has_end_down>
-            <Lane view focused cuts hue from=a to=b/>
-            <Lane view focused cuts hue from=b to=a/>
+        <g class="link-line" display=display data-hue=hue data-apart=crosses_partition data-cuts=move || cuts.get().name() data-idle=has_end_down>
+            <Lane view focused cuts from=a to=b/>
+            <Lane view focused cuts from=b to=a/>
         </g>
     }
 }
@@ -135,8 +129,6 @@ fn Lane(
     view: Signal<LinksView>,
     focused: RwSignal<(u32, u32)>,
     cuts: Memo<Cuts>,
-    /// The hue of the term whose leader leads over the link.
-    hue: Memo<Option<u8>>,
     from: u32,
     to: u32,
 ) -> impl IntoView {
@@ -219,7 +211,7 @@ fn Lane(
             tabindex=tab_index
             data-cut=move || is_cut().to_string()
             data-broken=move || is_broken().then_some("true")
-            data-led=move || hue.get().map(|_| "true")
+            data-led=move || lane.get()?.led_hue.map(|_| "true")
             data-cause=is_cause
             data-selected=move || is_selected().to_string()
             aria-pressed=move || is_cut().to_string()

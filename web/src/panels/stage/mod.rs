@@ -199,7 +199,7 @@ fn StageSvg(
                 </pattern>
             </defs>
             <Pictures pictures=Signal::derive(move || drawing.read().background.clone())/>
-            <Lanes view=links led=deduplicated(move || scene.read().led_links.clone())/>
+            <Lanes view=links/>
             // Messages are below the nodes, so that a click on a node never hits a message that passes over it.
             <Messages/>
             <Nodes stage scene/>

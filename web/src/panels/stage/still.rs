@@ -34,7 +34,7 @@ pub fn StillStage(
     view! {
         <svg class="stage-svg" viewBox=view_box(size)>
             <Pictures pictures=Signal::stored(background)/>
-            <Lanes view=links led=Signal::stored(scene.led_links.clone())/>
+            <Lanes view=links/>
             <Nodes stage=Signal::stored(stage) scene=Signal::stored(scene)/>
             <Pictures pictures=Signal::stored(badges)/>
             <Waiting stacks=Signal::stored(stacks)/>

@@ -32,7 +32,7 @@ fn leader() -> NodeView {
 }
 
 fn stage() -> StageView {
-    let lane = |from, to| LaneView { from, to, cut: false, is_broken: false, selected: false };
+    let lane = |from, to| LaneView { from, to, ..LaneView::default() };
     let follower = NodeView { node: 1, state: NodeState::Follower, ..leader() };
     StageView { nodes: vec![leader(), follower], lanes: vec![lane(0, 1), lane(1, 0)], ..StageView::default() }
 }
@@ -93,7 +93,7 @@ async fn the_power_button_crashes_and_restarts_a_node() {
 async fn a_click_cuts_a_link_both_ways_and_heals_it_if_either_way_is_cut() {
     let view = RwSignal::new(stage());
     let links = Signal::derive(move || links_view(&view.read()));
-    let mounted = Mounted::new(move || view! { <svg><Lanes view=links led=Signal::default()/></svg> });
+    let mounted = Mounted::new(move || view! { <svg><Lanes view=links/></svg> });
     let lane = mounted.find("[data-link='node-0:node-1']");
     assert_eq!(attribute(&lane, "data-cut"), "false");
     mounted.click("[data-link='node-0:node-1'] .lane-hit");

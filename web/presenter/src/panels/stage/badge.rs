@@ -9,7 +9,7 @@
 //! stand after its words, or else below them.
 
 use mini_raft_course::parts::{Part, Parts};
-use mini_raft_protocol::{EntryId, NodeId, Term};
+use mini_raft_protocol::{NodeId, Term};
 
 use super::copies::CopyView;
 use super::drawing::polygon;
@@ -20,7 +20,6 @@ use crate::analysis::tally::{Answer, Count, Subject, Voters};
 use crate::cluster_view::nodes::NodeView;
 use crate::graphics::node_state::NodeState;
 use crate::graphics::plane::{Point, Rectangle};
-use crate::graphics::term_colour::hue;
 use crate::graphics::text_width::{text_width, wrapped};
 use crate::panels::what_if::strings;
 use crate::panels::what_if::view::{Chance, WhatIfView};
@@ -173,19 +172,6 @@ pub fn sample_badge(rows: usize, width_max: f64) -> Picture {
     badge.draw_at_origin(width_max).0
 }
 
-/// Returns a copy for the legend.
-pub fn sample_copy(width_max: f64) -> Picture {
-    let copy = CopyView {
-        entry: EntryId::new(1, 1),
-        words: "Oslo".to_owned(),
-        later_entries: 2,
-        ..CopyView::default()
-    };
-    let badge = Badge { node: 0, hue: None, counts: Vec::new(), tags: Vec::new(), copy: Some(copy) };
-    // Scripts must not take it for the copy of a server.
-    Picture { copy_of: None, ..badge.draw_at_origin(width_max).0 }
-}
-
 /// Returns the badge of one server, or `None` if it would be empty.
 fn badge(scene: &Scene, view: &NodeView, what_if: &WhatIfView, parts: Parts) -> Option<Badge> {
     let face = scene.faces.get(view.node as usize).cloned().unwrap_or_default();
@@ -208,7 +194,8 @@ fn badge(scene: &Scene, view: &NodeView, what_if: &WhatIfView, parts: Parts) -> 
     if tags.is_empty() && counts.is_empty() && copy.is_none() {
         return None;
     }
-    Some(Badge { node: view.node, hue: view.hue(), counts, tags, copy })
+    let hue = copy.as_ref().map_or(view.hue(), |copy| copy.hue);
+    Some(Badge { node: view.node, hue, counts, tags, copy })
 }
 
 /// Returns the answers of *What if* for a server: whether it could win, and what would be lost.
@@ -291,6 +278,7 @@ impl Badge {
         let room = width_max - 2.0 * PADDING;
         let lines = self.lines(room);
         let rows = lines.len() + self.counts.len();
+        let indent = self.indent(room);
         let y = |row| ROW_HEIGHT * rows_below_middle(row, rows);
 
         let mut figures = Vec::new();
@@ -300,35 +288,24 @@ impl Badge {
         }
         for (row, dots) in (lines.len()..).zip(&self.counts) {
             let label = self.copy_beside_dots(room).unwrap_or_else(|| dots.label());
-            widest_row =
-                widest_row.max(draw_count(dots, &label, self.indent(room), y(row), room, &mut figures));
+            widest_row = widest_row.max(draw_count(dots, &label, indent, y(row), room, &mut figures));
         }
 
         let width = widest_row + 2.0 * PADDING;
         let height = if rows == 1 { ONE_ROW_BADGE_HEIGHT } else { BADGE_HEIGHT };
-        let background = Rectangle { centre: Point::default(), width, height };
-        let mut picture = self.frame(background);
-        picture.figures.extend(figures);
-        (picture, background)
-    }
-
-    /// Returns its picture without dots and words. That of a copy looks like the entry in flight.
-    fn frame(&self, area: Rectangle) -> Picture {
-        if let Some(copy) = &self.copy {
-            let kind = if self.counts.is_empty() { PictureKind::Copy } else { PictureKind::Count };
-            let class = if copy.is_faded { "copy-box copy-faded" } else { "copy-box" };
-            let figures = vec![Figure::rounded(class, area, BOX_CORNER_RADIUS)];
-            let copy_of = Some(NodeId(self.node));
-            return Picture { copy_of, hue: hue(copy.entry.term.0), figures, ..Picture::empty(kind) };
-        }
         let is_enough = self.counts.iter().all(|row| row.count.is_enough());
         let (kind, class) = match self.tags.first() {
             Some(tag) => (PictureKind::Tag, tag.tone.class()),
+            None if self.counts.is_empty() => (PictureKind::Copy, "copy"),
+            None if self.copy.is_some() => (PictureKind::Count, "copy"),
             None if is_enough => (PictureKind::Count, "count-box count-enough"),
             None => (PictureKind::Count, "count-box"),
         };
-        let figures = vec![Figure::rounded(class, area, CORNER_RADIUS)];
-        Picture { hue: self.hue, figures, ..Picture::empty(kind) }
+        let background = Rectangle { centre: Point::default(), width, height };
+        let copy_of = self.copy.as_ref().map(|_| NodeId(self.node));
+        let radius = if copy_of.is_some() { BOX_CORNER_RADIUS } else { CORNER_RADIUS };
+        figures.insert(0, Figure::rounded(class, background, radius));
+        (Picture { copy_of, hue: self.hue, figures, ..Picture::empty(kind) }, background)
     }
 
     /// Returns its rows of words. A single tag may wrap; of several, all but the first share a line.

@@ -3,9 +3,9 @@
 //! A copy lands in the server's badge, in the look that it had in flight, and stays there until the server hears of the
 //! commit. So the stage alone tells who has a write, and which write cannot be committed.
 
-use mini_raft_course::parts::Part;
-use mini_raft_protocol::{EntryId, Index};
-use mini_raft_sim::cluster::{Machine, World};
+use mini_raft_course::parts::{Part, Parts};
+use mini_raft_protocol::EntryId;
+use mini_raft_sim::cluster::Machine;
 use mini_raft_sim::kv::Op;
 use mini_raft_sim::servers::{committed_up_to, log_of};
 
@@ -13,20 +13,21 @@ use super::scene::{SUBJECT_WIDTH, StageContext};
 use super::tally::entry_name;
 use crate::analysis::data::{command, has_only_term};
 use crate::analysis::role::heard_leader;
+use crate::graphics::term_colour::hue;
 use crate::graphics::text_width::{fitted, text_width};
 use crate::text::labels::{committed_word, value_alone};
 use crate::{tr, trn};
 
 /// A write that a server has, and does not know to be committed.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct CopyView {
     pub(super) entry: EntryId,
     /// Its value, or else all its words.
     pub(super) words: String,
     /// The number of entries after it.
     pub(super) later_entries: u64,
-    /// Whether the server has crashed, so that only its disk has the entry.
-    pub(super) is_faded: bool,
+    /// The hue of its term. The copy of a crashed server is faded, and has none.
+    pub(super) hue: Option<u8>,
     /// What a screen reader says.
     pub(super) sentence: String,
 }
@@ -47,48 +48,33 @@ pub(super) fn copy_view(context: &StageContext, machine: &Machine, key: Option<&
     if !context.explains(Part::Logs) || context.analysis.is_by_hand() || context.is_brief_at(committer) {
         return None;
     }
+    // A restart makes a server forget all commits, but it must not show the first write of the whole run again. After a
+    // lost disk, or in a run without a rule, other entries may have taken those indexes.
     let log = log_of(machine);
-    let open = log.iter_from(ever_known_commit(world, machine).next());
-    let (entry, write) = open.filter(|entry| !has_only_term(world, entry.id())).find_map(|entry| {
-        let write = command(entry).filter(|command| !matches!(command.op, Op::Get { .. }))?;
-        Some((entry, write))
-    })?;
+    let known_earlier = machine.highest_commit_at_crash().min(committed_up_to(world, log));
+    let open = log.iter_from(machine.known_commit().max(known_earlier).next());
+    let requests = open.filter(|entry| !has_only_term(world, entry.id()));
+    let mut commands = requests.filter_map(|entry| Some((entry, command(entry)?)));
+    let (entry, write) = commands.find(|(_, command)| !matches!(command.op, Op::Get { .. }))?;
 
     // A value alone is read as the next value in the server's middle.
     let value = value_alone(&context.names, write.request, &write.op).filter(|_| key == Some(write.op.key()));
     let words = value.unwrap_or_else(|| fitted(&context.names.entry_words()(&entry.payload), SUBJECT_WIDTH));
     let later_entries = log.last().index.0 - entry.index.0;
-    Some(CopyView {
-        entry: entry.id(),
-        words,
-        later_entries,
-        is_faded: machine.node().is_none(),
-        sentence: sentence(context, entry.id(), later_entries),
-    })
+    let sentence = sentence(&entry_name(context, entry.id()), later_entries, context.screen.parts);
+    let hue = machine.node().and(hue(entry.term.0));
+    Some(CopyView { entry: entry.id(), words, later_entries, hue, sentence })
 }
 
-/// Returns the last index that a server knows to be committed, or knew before a restart. Without the second part, a
-/// restarted server would show the first write of the whole run.
-fn ever_known_commit(world: &World, machine: &Machine) -> Index {
-    let (known, earlier) = (machine.known_commit(), machine.highest_commit_at_crash());
-    if earlier <= known {
-        return known;
-    }
-    // After a lost disk, or in a run without a rule, other entries may have taken those indexes.
-    known.max(earlier.min(committed_up_to(world, log_of(machine))))
-}
-
-fn sentence(context: &StageContext, entry: EntryId, later_entries: u64) -> String {
-    let entry = entry_name(context, entry);
-    let committed = committed_word(context.screen.parts);
-    if later_entries == 0 {
+fn sentence(entry: &str, count: u64, parts: Parts) -> String {
+    let committed = committed_word(parts);
+    if count == 0 {
         // Translators: this is said of a server. {entry} is “city = Oslo”, and {committed} is "committed" or "final".
         return tr!("has {entry}, not known to be {committed}");
     }
     trn!(
         "has {entry} and 1 more entry, not known to be {committed}",
         "has {entry} and {count} more entries, not known to be {committed}",
-        later_entries as usize,
-        count = later_entries
+        count
     )
 }

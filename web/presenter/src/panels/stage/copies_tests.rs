@@ -24,12 +24,17 @@ fn copies(session: &PageSession) -> Vec<String> {
         let parts = picture.figures.iter().map(|figure| match figure {
             Figure::Text { words, .. } => words.as_str(),
             Figure::Path("pip pip-yes", _) => "●",
-            Figure::Path("copy-box copy-faded", _) => "(faded) ",
+            Figure::Path("copy", _) if picture.hue.is_none() => "(faded) ",
             Figure::Path(..) => "",
         });
         Some(format!("{}: {}", picture.copy_of?, parts.collect::<String>()))
     });
     copies.collect()
+}
+
+/// Returns the ends and the hue of each lane over which a leader leads.
+fn led_lanes(session: &PageSession) -> Vec<(u32, u32, u8)> {
+    session.stage().lanes.iter().filter_map(|lane| Some((lane.from, lane.to, lane.led_hue?))).collect()
 }
 
 /// Returns five servers whose leader node-0 gets `city = Oslo` at 300 ms.
@@ -67,10 +72,12 @@ fn in_a_split_each_leader_has_the_links_to_its_followers_in_its_colour() {
     let mut session = split_after(set("city", "Rome"));
     run_to(&mut session, 1_000);
     let successor = session.world().leader().expect("the majority has elected one").0;
-    let mut expected = vec![(0, 1, 1)];
-    expected.extend((2..5).filter(|node| *node != successor).map(|node| (successor, node, 2)));
-    let links = scene(&session).led_links.into_iter().map(|link| (link.leader, link.follower, link.hue));
-    assert_eq!(Vec::from_iter(links), expected);
+    let mut expected = vec![(0, 1, 1), (1, 0, 1)];
+    for follower in (2..5).filter(|node| *node != successor) {
+        expected.extend([(successor, follower, 2), (follower, successor, 2)]);
+    }
+    expected.sort_unstable();
+    assert_eq!(led_lanes(&session), expected);
 }
 
 #[test]
@@ -161,7 +168,7 @@ fn no_open_question_has_a_copy_or_a_coloured_link() {
         let session = opened(&format!("#lesson={lesson}.{step}"));
         if session.withholds_hints() {
             questions += 1;
-            assert_eq!((copies(&session).len(), scene(&session).led_links.len()), (0, 0), "{lesson}.{step}");
+            assert_eq!((copies(&session).len(), led_lanes(&session).len()), (0, 0), "{lesson}.{step}");
         }
     }
     assert!(questions >= 10, "{questions}");

@@ -147,8 +147,8 @@ impl Labels {
     fn nose(&self, message: Rectangle, flight: &PlacedFlight) -> Rectangle {
         let scale = self.text_scale;
         let [half_width, half_height] = [message.width, message.height].map(|length| length / scale / 2.0);
-        let [tip, left, right] = Body { half_width, half_height, corner_radius: 0.0 }.nose(flight.heading);
-        let middle = tip.middle(left.middle(right));
+        let [tip, _, notch, _] = Body { half_width, half_height, corner_radius: 0.0 }.nose(flight.heading);
+        let middle = tip.middle(notch);
         Rectangle::around(message.centre.moved(middle, scale), NOSE_LENGTH * scale / 2.0)
     }
 
@@ -169,16 +169,15 @@ impl Labels {
         let directions: &[f64] = if flight.cut.is_some() { &[-STEP] } else { &[STEP, -STEP] };
         let clearance = self.clearance(&area).min(NODE_RADIUS);
         let sideways = Point { x: -heading.y, y: heading.x };
+        let is_free = |part: &Rectangle| !overlaps_any(&self.kept_clear, part) && !overlaps_any(words, part);
         for sidestep in SIDESTEPS {
             let start = area.centre.moved(sideways, sidestep);
             for steps in 0..=DETOUR_STEPS_MAX {
                 for step in directions {
                     let moved = Rectangle { centre: start.moved(heading, step * f64::from(steps)), ..area };
                     let moved = self.on_stage(moved);
-                    let is_free = [moved, self.nose(moved, flight)]
-                        .iter()
-                        .all(|part| !overlaps_any(&self.kept_clear, part) && !overlaps_any(words, part));
-                    if is_free && self.clearance(&moved) >= clearance {
+                    let has_room = is_free(&moved) && self.clearance(&moved) >= clearance;
+                    if has_room && is_free(&self.nose(moved, flight)) {
                         return Some(moved);
                     }
                 }

@@ -24,7 +24,7 @@ use crate::graphics::plane::{LineSegment, Point, Rectangle};
 use crate::msg::is_you;
 use crate::session::{PageSession, READABLE_FLIGHT_MS, Tempo};
 use crate::sort::sort_by_key;
-use crate::stage_layout::geometry::{Geometry, HALFWAY, along, length};
+use crate::stage_layout::geometry::{Geometry, HALFWAY, along, heading_at, length};
 use crate::stage_layout::messages_in_flight::{MessageShape, Motion, PlacedFlight, Vocabulary, ends};
 
 /// How far a label must be able to travel, in CSS pixels.
@@ -83,7 +83,7 @@ impl MovingLabels {
     /// Returns the direction of a message's label. On a way that bends, it may differ from that of the message.
     pub fn heading(&self, id: u64) -> Option<Point> {
         let Label { way, at, .. } = self.labels.iter().find(|label| label.flight.id == id)?;
-        Some(heading_at(way, *at))
+        heading_at(way, *at)
     }
 
     /// Moves the labels to the present moment, and decides for the messages that have left since the last frame. `taken`
@@ -188,11 +188,6 @@ fn candidates_of(placed: &PlacedFlight, session: &PageSession, obstacles: &Obsta
         }
     }
     candidates
-}
-
-fn heading_at(way: &[LineSegment], at: Point) -> Point {
-    let piece = way.iter().min_by(|a, b| a.distance(at).total_cmp(&b.distance(at)));
-    piece.map(LineSegment::heading).unwrap_or_default()
 }
 
 /// Whether a message is on its way to a server that runs, over a link that works.
@@ -313,7 +308,7 @@ impl Obstacles<'_> {
         for step in 0..=steps as u32 {
             let part = f64::from(step) / steps;
             let centre = along(way, part);
-            let [tip, ..] = body.nose(heading_at(way, centre));
+            let [tip, ..] = body.nose(heading_at(way, centre).unwrap_or_default());
             let tip = centre.moved(tip, self.geometry.text_scale());
             let is_nose_hidden = self.areas.iter().any(|area| area.distance(tip) <= 0.0);
             if is_nose_hidden || !self.is_free(Rectangle { centre, width: size.0, height: size.1 }) {

@@ -31,10 +31,12 @@ const PILL_WORDS_MARGIN: f64 = 4.0;
 const PILL_TEXT: &str = r#"<text y="4.4"></text>"#;
 
 /// The length and half the width of a *nose*, the arrowhead that shows where a message goes.
-pub(super) const NOSE_LENGTH: f64 = 10.0;
-const NOSE_HALF_WIDTH: f64 = 6.0;
+pub(super) const NOSE_LENGTH: f64 = 12.5;
+const NOSE_HALF_WIDTH: f64 = 5.5;
+/// The depth of the notch in its base. Without it, any of its three corners could be the tip.
+const NOSE_NOTCH: f64 = 3.0;
 /// The distance of a nose from its message. Joined to a dot, it would look like a comet's tail, and so point backwards.
-const NOSE_GAP: f64 = 1.5;
+const NOSE_GAP: f64 = 0.5;
 /// The radius of the circle that stands for a diamond when its nose is placed.
 const DIAMOND_RADIUS: f64 = 12.0;
 
@@ -134,13 +136,14 @@ impl Body {
         }
     }
 
-    /// Whether it covers this point, which is measured from its centre.
-    pub fn covers(self, point: Point) -> bool {
-        point.x.abs() < self.half_width && point.y.abs() < self.half_height
+    /// Whether it covers a point, if it is drawn at this centre and scale.
+    pub fn covers(self, centre: Point, point: Point, scale: f64) -> bool {
+        let Point { x, y } = centre.vector_to(point);
+        x.abs() < self.half_width * scale && y.abs() < self.half_height * scale
     }
 
-    /// Returns the corners of its nose, from its centre: the tip, and the two ends of the base.
-    pub fn nose(self, heading: Point) -> [Point; 3] {
+    /// Returns the corners of its nose, from its centre: the tip, and the two ends of the base with the notch between them.
+    pub fn nose(self, heading: Point) -> [Point; 4] {
         let Body { half_width, half_height, corner_radius: radius } = self;
         let (across, down) = (heading.x.abs(), heading.y.abs());
         // On a slanted way, the body would hide half of the nose, and the rest would point elsewhere. So the nose begins
@@ -150,7 +153,7 @@ impl Body {
             .min((half_width - radius) * across + (half_height - radius) * down + radius);
         let base = Point::default().moved(heading, edge + NOSE_GAP);
         let corner = |side: f64| base.moved(Point { x: -heading.y, y: heading.x }, side * NOSE_HALF_WIDTH);
-        [base.moved(heading, NOSE_LENGTH), corner(1.0), corner(-1.0)]
+        [base.moved(heading, NOSE_LENGTH), corner(1.0), base.moved(heading, NOSE_NOTCH), corner(-1.0)]
     }
 }
 
@@ -334,7 +337,7 @@ mod tests {
             let inner = Rectangle { centre: Point::default(), width, height }.grown(-body.corner_radius);
             for degrees in 0..360 {
                 let (y, x) = f64::from(degrees).to_radians().sin_cos();
-                let [tip, left, right] = body.nose(Point { x, y });
+                let [tip, left, _, right] = body.nose(Point { x, y });
                 let gap = |point| inner.distance(point) - body.corner_radius;
                 let base = (0..=20).map(|step| gap(left.towards(right, f64::from(step) / 20.0)));
                 let nearest = base.fold(f64::INFINITY, f64::min);

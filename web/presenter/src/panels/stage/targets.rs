@@ -171,7 +171,7 @@ mod tests {
         for from in 0..geometry.nodes {
             for to in (0..geometry.nodes).filter(|to| *to != from) {
                 let cut = cuts.contains(&(from, to));
-                lanes.push(LaneView { from, to, cut, is_broken: cut, selected: false });
+                lanes.push(LaneView { from, to, cut, is_broken: cut, ..LaneView::default() });
             }
         }
         LinksView { geometry, lanes, down: Vec::new() }

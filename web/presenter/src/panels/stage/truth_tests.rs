@@ -213,10 +213,10 @@ fn judge_copies(run: &RandomRun, verdicts: &mut Verdicts) {
             None => copy.words.contains(&**op.key()),
         };
         let is_right = are_words_right
-            && (copy.entry, copy.is_faded) == (*entry, server.is_down)
+            && (copy.entry, copy.hue) == (*entry, hue(entry.term.0).filter(|_| !server.is_down))
             && entry.index.0 + copy.later_entries == server.last.index.0;
         let case = match value {
-            _ if copy.is_faded => CopyCase::Faded,
+            _ if server.is_down => CopyCase::Faded,
             _ if copy.later_entries > 0 => CopyCase::Several,
             Some(_) => CopyCase::Value,
             None => CopyCase::Words,
@@ -233,8 +233,11 @@ enum LinkCase {
 }
 
 fn judge_links(run: &RandomRun, verdicts: &mut Verdicts) {
-    let (scene, witness) = (scene(&run.session), &run.witness);
-    for (leader, other) in witness.ids().flat_map(|leader| witness.ids().map(move |other| (leader, other))) {
+    let witness = &run.witness;
+    for lane in run.session.stage().lanes {
+        let mut ends = [NodeId(lane.from), NodeId(lane.to)];
+        ends.sort_by_key(|end| !witness.is(*end, RoleName::Leader));
+        let [leader, other] = ends;
         let term = witness.server(leader).term;
         let members = witness.configuration(leader);
         // No event tells when a follower learns who leads.
@@ -246,12 +249,11 @@ fn judge_links(run: &RandomRun, verdicts: &mut Verdicts) {
             && witness.works(other, leader)
             && members.members().contains(&other)
             && has_heard;
-        let shown = scene.led_links.iter().find(|link| (link.leader, link.follower) == (leader.0, other.0));
-        let case = match shown {
+        let case = match lane.led_hue {
             None => LinkCase::Plain,
             Some(_) if members.learners().contains(&other) => LinkCase::Learner,
             Some(_) => LinkCase::Led,
         };
-        verdicts.judge(run, "Link", &case, shown.map(|link| link.hue) == hue(term.0).filter(|_| is_led));
+        verdicts.judge(run, "Link", &case, lane.led_hue == hue(term.0).filter(|_| is_led));
     }
 }

@@ -52,9 +52,7 @@ impl Geometry {
     /// Returns the direction of a message at this part of its way, which may bend.
     pub fn heading_on_lane(&self, ends: (RouteEnd, RouteEnd), lane: &LineSegment, part: f64) -> Point {
         let way = self.client_way(ends.0, ends.1);
-        let at = along(&way, part);
-        let piece = way.iter().min_by(|a, b| a.distance(at).total_cmp(&b.distance(at)));
-        piece.unwrap_or(lane).heading()
+        heading_at(&way, along(&way, part)).unwrap_or_else(|| lane.heading())
     }
 
     /// Returns the whole way of messages from one end to another.
@@ -152,6 +150,11 @@ pub(crate) fn along(way: &[LineSegment], part: f64) -> Point {
         left -= piece.length();
     }
     way.last().map(|piece| piece.to).unwrap_or_default()
+}
+
+/// Returns the direction of a way near a point.
+pub(crate) fn heading_at(way: &[LineSegment], at: Point) -> Option<Point> {
+    way.iter().min_by(|a, b| a.distance(at).total_cmp(&b.distance(at))).map(LineSegment::heading)
 }
 
 /// Whether a message on this way would touch an area.
