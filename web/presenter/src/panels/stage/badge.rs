@@ -13,7 +13,9 @@ use mini_raft_protocol::{NodeId, Term};
 
 use super::copies::CopyView;
 use super::drawing::polygon;
-use super::figure::{BASELINE, Figure, Picture, PictureKind, Tone, WRAP_RATIO, rows_below_middle, transform};
+use super::figure::{
+    BASELINE, Figure, NARROWEST, Picture, PictureKind, Tone, WRAP_RATIO, rows_below_middle, transform,
+};
 use super::scene::Scene;
 use super::shapes::BOX_CORNER_RADIUS;
 use crate::analysis::tally::{Answer, Count, Subject, Voters};
@@ -36,7 +38,8 @@ const CORNER_RADIUS: f64 = 10.0;
 const PADDING: f64 = 5.0;
 /// What a row of words needs beyond their estimated width.
 const WORDS_MARGIN: f64 = 4.0;
-/// How much of the padding long words may take, on both sides together. On a phone, "stepped down" needs it.
+/// How much of the padding a long tag may take, on both sides together. On a phone, "stepped down" needs it. The bold
+/// words of a copy are often wider than estimated, and leave this much free instead.
 const WORDS_OVERHANG: f64 = 2.0;
 /// The least room for a dot that stands beside the words of a copy.
 const DOT_WIDTH_IN_COPY_MIN: f64 = 10.5;
@@ -311,9 +314,10 @@ impl Badge {
     /// Returns its rows of words. A single tag may wrap; of several, all but the first share a line.
     fn lines(&self, room: f64) -> Vec<String> {
         let width = WRAP_RATIO * room / TEXT_SIZE;
+        let copy_width = (room - WORDS_OVERHANG) / TEXT_SIZE / NARROWEST;
         match &self.tags[..] {
             [] if self.copy_beside_dots(room).is_some() => Vec::new(),
-            [] => self.copy.iter().map(|copy| copy.label(width)).collect(),
+            [] => self.copy.iter().map(|copy| copy.label(copy_width)).collect(),
             [only] => wrapped(&only.words, width).into_iter().map(str::to_owned).collect(),
             [first, rest @ ..] => vec![first.words.clone(), clauses(rest.iter().map(|tag| &tag.words))],
         }
@@ -334,7 +338,8 @@ fn draw_words(words: &str, is_tag: bool, y: f64, room: f64, figures: &mut Vec<Fi
         let start = Point { x: UNEQUAL_SIGN_START.x - width / 2.0, y: y + UNEQUAL_SIGN_START.y };
         figures.push(Figure::Path("unequal", format!("M{start}{UNEQUAL_SIGN}")));
     } else {
-        figures.push(Figure::line("", words, Point { x: 0.0, y: baseline }, room + WORDS_OVERHANG));
+        let overhang = if is_tag { WORDS_OVERHANG } else { -WORDS_OVERHANG };
+        figures.push(Figure::line("", words, Point { x: 0.0, y: baseline }, room + overhang));
     }
     width
 }

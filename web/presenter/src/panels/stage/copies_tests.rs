@@ -117,6 +117,18 @@ fn of_several_writes_the_oldest_is_shown_and_long_words_keep_the_number_of_the_o
 }
 
 #[test]
+fn on_a_phone_the_words_of_an_ordinary_write_stay_whole_beside_the_number_of_later_entries() {
+    let mut session = split_after(set("city", "Rome"));
+    session.update(set("city", "Bern"));
+    run_to(&mut session, 900);
+    session.update(ClusterMsg::Request { op: Op::Delete { key: "city".into() }, to: Some(0), once: false });
+    run_to(&mut session, 1_100);
+    session.update(ClusterMsg::Crash(1));
+    session.update(Msg::StageSize { width: PHONE_STAGE.0, height: PHONE_STAGE.1 });
+    assert!(copies(&session)[1].starts_with("node-1: (faded) city = Rome +"), "{:?}", copies(&session));
+}
+
+#[test]
 fn a_crash_keeps_the_copy_and_no_restart_brings_back_an_older_one() {
     let mut session = split_after(set("city", "Rome"));
     for _ in 0..2 {

@@ -278,16 +278,16 @@ impl Obstacles<'_> {
         let geometry = &session.player.stage.geometry;
         let mut areas = taken.to_vec();
         areas.extend((0..geometry.nodes).map(|node| geometry.power_button(node)));
-        // On a small phone, the copy of the top server blocks the only link that has room for words. So there, its
-        // place is kept only while a write may come.
+        // On a phone, the badge of the top server blocks the only link that has room for words. So there, a server keeps
+        // only the rows that it is about to need.
         let has_write = may_copy_write(world);
-        let expects_copies = has_write || !geometry.is_narrow();
         for server in servers(world) {
-            let node = server.id().0;
-            match server.role() {
-                RoleName::Follower => areas.extend(expects_copies.then(|| row_area(geometry, node))),
-                RoleName::Leader if has_write => areas.extend([geometry.crown(node), geometry.badge(node)]),
-                _ => areas.extend([geometry.crown(node), row_area(geometry, node)]),
+            let (node, may_lead) = (server.id().0, server.role() != RoleName::Follower);
+            areas.extend(may_lead.then(|| geometry.crown(node)));
+            if !geometry.is_narrow() || (has_write && server.role() == RoleName::Leader) {
+                areas.push(geometry.badge(node));
+            } else if has_write || may_lead {
+                areas.push(row_area(geometry, node));
             }
         }
         areas.extend((0..).zip(people(world)).map(|(position, _)| geometry.client_area(position)));
