@@ -8,7 +8,7 @@
 pub mod badge;
 mod bands;
 pub mod clients;
-mod copies;
+pub mod copies;
 #[cfg(test)]
 mod copies_tests;
 pub mod distance;
