@@ -159,7 +159,7 @@ fn lanes(world: &World, selection: Selection) -> Vec<LaneView> {
 fn led_hue(world: &World, leader: u32, other: u32) -> Option<u8> {
     let heard = heard_leader(world, world.machine(NodeId(other))?)?;
     let leads = heard.id().0 == leader && servers::are_connected(world, heard.id(), NodeId(other));
-    hue(heard.current_term().0).filter(|_| leads)
+    if leads { hue(heard.current_term().0) } else { None }
 }
 
 /// Builds the view of a node, apart from its selection, clock and disk. `is_record` says that the events come from real

@@ -58,7 +58,8 @@ pub(super) fn copy_view(context: &StageContext, machine: &Machine, key: Option<&
     let (entry, write) = commands.find(|(_, command)| !matches!(command.op, Op::Get { .. }))?;
 
     // A value alone is read as the next value in the server's middle.
-    let value = value_alone(&context.names, write.request, &write.op).filter(|_| key == Some(write.op.key()));
+    let is_shown_key = key == Some(write.op.key());
+    let value = if is_shown_key { value_alone(&context.names, write.request, &write.op) } else { None };
     let words = value.unwrap_or_else(|| fitted(&context.names.entry_words()(&entry.payload), SUBJECT_WIDTH));
     let later_entries = log.last().index.0 - entry.index.0;
     let sentence = sentence(&entry_name(context, entry.id()), later_entries, context.screen.parts);

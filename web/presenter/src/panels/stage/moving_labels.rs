@@ -282,7 +282,8 @@ impl Obstacles<'_> {
         // only the rows that it is about to need.
         let has_write = may_copy_write(world);
         for server in servers(world) {
-            let (node, may_lead) = (server.id().0, server.role() != RoleName::Follower);
+            let node = server.id().0;
+            let may_lead = server.role() != RoleName::Follower;
             areas.extend(may_lead.then(|| geometry.crown(node)));
             if !geometry.is_narrow() || (has_write && server.role() == RoleName::Leader) {
                 areas.push(geometry.badge(node));

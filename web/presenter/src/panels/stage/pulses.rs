@@ -38,8 +38,7 @@ pub fn pulses(session: &PageSession, badges: &[Badge], before: &[Badge]) -> Vec<
 /// Whether the server now knows that the copy in its earlier badge is committed. It may instead have replaced that
 /// entry, and committed another at its index.
 fn is_copy_committed(session: &PageSession, old: &Badge) -> bool {
-    let Some((copy, server)) = old.copy.as_ref().zip(session.analysis().node(NodeId(old.node))) else {
-        return false;
-    };
+    let Some(copy) = &old.copy else { return false };
+    let Some(server) = session.analysis().node(NodeId(old.node)) else { return false };
     server.commit_index() >= copy.entry.index && server.log().holds(copy.entry)
 }

@@ -114,7 +114,8 @@ pub(super) fn describe(
         }
         _ => Vec::new(),
     };
-    let copy = copy_view(context, machine, key.filter(|_| value.is_some()));
+    let key_in_middle = if value.is_some() { key } else { None };
+    let copy = copy_view(context, machine, key_in_middle);
     let mut face = Face { value, lit_term: None, counts, tags, copy, report: None, is_deposed, is_wrong };
     if sentences.is_empty() {
         return face;

@@ -145,7 +145,8 @@ impl Body {
     /// Returns the corners of its nose, from its centre: the tip, and the two ends of the base with the notch between them.
     pub fn nose(self, heading: Point) -> [Point; 4] {
         let Body { half_width, half_height, corner_radius: radius } = self;
-        let (across, down) = (heading.x.abs(), heading.y.abs());
+        let across = heading.x.abs();
+        let down = heading.y.abs();
         // On a slanted way, the body would hide half of the nose, and the rest would point elsewhere. So the nose begins
         // where its whole base has passed the body: its top or bottom, its side, or its corner.
         let edge = ((half_height + NOSE_HALF_WIDTH * across) / down)

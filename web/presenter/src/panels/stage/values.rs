@@ -24,7 +24,7 @@ use crate::{t, tr};
 /// The room for a value in a server, and the largest size of its font, in the units of the server's drawing.
 pub const WIDTH: f64 = 90.0;
 const SIZE_MAX: f64 = 26.0;
-/// In a large server, the value stands exactly in the middle, where its key gets this much more room.
+/// In a large server, the value stands near the middle, where it has this much more room.
 const EXTRA_WIDTH_OF_LARGE: f64 = 5.0;
 /// The least size in pixels that a value keeps beside a key which it does not need.
 const SIZE_BESIDE_KEY_MIN: f64 = 18.0;
@@ -172,9 +172,8 @@ pub(super) fn value_view(context: &StageContext, machine: &Machine, key: &str) -
     let width = text_width(&words) + quotes_width;
     let geometry = context.geometry;
     let extra_room = if geometry.has_large_nodes() { EXTRA_WIDTH_OF_LARGE } else { 0.0 };
-    let size_beside_key = ((room_beside(&prefix, key_font) + extra_room) / width)
-        .min(SIZE_BESIDE_KEY_MAX.max(font_min))
-        .floor();
+    let value_room = room_beside(&prefix, key_font) + extra_room;
+    let size_beside_key = (value_room / width).min(SIZE_BESIDE_KEY_MAX.max(font_min)).floor();
     // From the last row of a hall, only the largest words can be read.
     let stays_large =
         !context.screen.is_on_projector && size_beside_key * geometry.scale >= SIZE_BESIDE_KEY_MIN;
