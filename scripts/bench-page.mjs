@@ -458,6 +458,7 @@ async function* saveAndOpenTrace() {
   await followLink(page, "#s=default&t=600000000");
   await clockShows(page, 600);
   await page.getByRole("button", { name: "Share and save" }).click();
+  await page.getByText("Files for programs").click();
   let download;
   for (const name of ["ShiViz log", "Trace"]) {
     yield;

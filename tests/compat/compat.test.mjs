@@ -15,6 +15,8 @@ const HARMLESS = [
   ...["@page", "break-after: avoid", "cursor", "forced-color-adjust", "orphans", "overflow-clip-margin", "resize", "scrollbar-width", "text-wrap", "widows"],
   // It switches off what Safari does not do anyway.
   "overflow-anchor",
+  // Each browser knows one of these two names for the thumb of a slider, and the kit styles both.
+  ...[":-webkit-slider-thumb", ":-moz-range-thumb"],
   // These are names of our own or of Leptos, which a web API has too.
   ...["bytes", "first", "messages", "readValue", "restore", "subject", "tag", "writeValue"],
 ];

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
 import { accessibilityFindings, eventuallyAsync, pageTest } from "./harness.mjs";
+import { embedCode } from "./page-actions.mjs";
 import { serveSite } from "./static-server.mjs";
 
 const { headings } = JSON.parse(await readFile(new URL("../../core/course/src/faq/questions.json", import.meta.url), "utf8"));
@@ -81,7 +82,7 @@ pageTest("Share links to the answer's page, but an embed code and a saved file k
   };
   await openPage("index.html?from=chat#faq=split-brain");
   assert.equal(await shared(), `${url}questions/split-brain.html`);
-  assert.match(await page.getByRole("textbox", { name: "Embed code" }).inputValue(), /#faq=split-brain&amp;t=\d+&amp;embed=/);
+  assert.match(await embedCode(page), /#faq=split-brain&amp;t=\d+&amp;embed=/);
 
   // A saved file may be on a host too.
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Save as one file" }).click()]);

@@ -37,7 +37,7 @@ for (const [name, translator] of sweep([
     await click('button[title^="Undo"]');
     await click('.tools [popovertarget="branches"]');
     await click('[aria-label^="Compare with"]');
-    await click(".compare-moments button:last-child");
+    await click(".compare .tabs button:last-child");
     await click('.compare [aria-label="Close"]');
     for (const opener of [".share-open", ".tools [aria-haspopup]:nth-of-type(1)", ".tools [aria-haspopup]:nth-of-type(3)", '[aria-label="Help"]']) {
       await click(opener);

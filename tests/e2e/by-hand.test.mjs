@@ -310,7 +310,7 @@ pageTest("A lecture survives a reload, Enter goes from message to message, and S
   await page.locator('.waiting [data-to="node-2"]:focus').waitFor();
 
   await button(page, "Share and save").click();
-  assert.equal(await page.locator("#share section button").first().innerText(), "Print the slides");
+  assert.equal(await page.locator("#share .dialog-body button").first().innerText(), "Print the slides");
   await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
   await page.emulateMedia({ media: "print" });
   await page.locator(".slide").nth(3).waitFor();

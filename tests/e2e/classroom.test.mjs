@@ -167,8 +167,9 @@ pageTest("A double click on Next does not play the task that follows", { ...LAPT
 
 pageTest("Logs and Data are there before the first entry", { ...LAPTOP, ...VISITOR }, async ({ page }) => {
   assert.equal(await page.locator("[data-log]").count(), 0);
-  for (const name of ["Logs", "Data"]) assert.ok(await isInSight(page.getByRole("columnheader", { name })), name);
-  assert.ok(await isInSight(page.locator(".slot").last()));
+  for (const part of [page.getByRole("columnheader", { name: "Logs" }), page.locator(".data-heading b"), page.locator("[data-row-value]").last(), page.locator(".slot").last()]) {
+    assert.ok(await isInSight(part), `${part}`);
+  }
 });
 
 pageTest("A phone ignores the projector of a link", { ...PHONE, ...VISITOR, fragment: "#projector" }, async ({ page }) => {
@@ -188,7 +189,7 @@ for (const [options, least] of [[LAPTOP, 15], [HALL, 24]]) {
     await holds(page, "age", "Ada");
     await pause(page);
     await eventually(page, "the table", () => document.querySelector(".data-table"));
-    for (const value of [page.locator(".entry-value").last(), page.locator('[data-kv="node-4:age"]')]) {
+    for (const value of [page.locator(".entry-value").last(), page.locator('[data-row-value="node-4"]').getByText("Ada")]) {
       assert.ok((await value.evaluate((element) => parseFloat(getComputedStyle(element).fontSize))) >= least);
       assert.ok(await isInSight(value));
     }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { accessibilityFindings, pageTest } from "./harness.mjs";
-import { frame, goTo, holds, isInSight, pause, switchView } from "./page-actions.mjs";
+import { frame, goTo, holds, isInSight, pause, send, stepUntil, switchView } from "./page-actions.mjs";
 
 const LAPTOP = { width: 1366, height: 650 };
 const KEYS = ["city", "name", "pet"];
@@ -36,6 +36,8 @@ async function openRun(page, keys) {
 
 const table = (page) => page.getByRole("group", { name: "Data of all servers" });
 const cells = (page, name) => table(page).getByRole("row", { name }).getByRole("cell").allTextContents();
+/** Returns the value at the end of each log, and the line below it. */
+const rowValues = (page) => page.locator("[data-row-value]").evaluateAll((all) => all.map((it) => [...it.children].map((part) => (part.hidden ? "" : part.textContent))));
 
 for (const [screen, viewport, view] of [
   ["a laptop", LAPTOP, "Play"],
@@ -54,6 +56,12 @@ for (const [screen, viewport, view] of [
     assert.deepEqual(await cells(page, "node-0"), ["7", "two", "two", "two"]);
     assert.deepEqual(await cells(page, "node-3"), ["5 of 7", "two", "one(old)", "one(old)"]);
     assert.deepEqual(await cells(page, "node-4"), ["down"]);
+    if (view === "Play" && screen !== "a phone") {
+      assert.deepEqual(await rowValues(page), [["two", ""], ["two", ""], ["two", ""], ["one", "applied 5 of 7"], ["down", ""]]);
+      for (const value of await page.locator("[data-row-value]").all()) assert.ok(await isInSight(value), await value.textContent());
+      await page.getByRole("button", { name: "More keys" }).click();
+      await frame(page);
+    }
     await holds(page, "pet", "one", ["node-3"]);
     for (const cell of await table(page).getByRole("cell").all()) assert.ok(await isInSight(cell), await cell.textContent());
     assert.ok(await isInSight(page.getByRole("rowheader", { name: "node-4" }).first()), "the last log");
@@ -78,6 +86,45 @@ pageTest("The legend explains a crown and a pile only while the logs show one", 
   await switchView(page, "Play");
   await page.locator(".logs:not(.shrinks) .log-row > .pile").first().waitFor();
   assert.deepEqual(await legend(), await marks());
+});
+
+pageTest("An entry names its key only once the run has applied a second one, and scripts always read it", { viewport: LAPTOP }, async ({ page }) => {
+  const entry = (index) => page.locator(`[data-log="node-0:${index}"]`);
+  const showsKey = async (index) => (await entry(index).locator(".entry-key").boundingBox()).width > 1;
+  await openRun(page, KEYS);
+  await goTo(page, 300);
+  await stepUntil(page, "the leader has the second write", () => document.querySelector('[data-log="node-0:3"]') !== null);
+  await switchView(page, "Play");
+  assert.match(await entry(2).textContent(), /city = one/);
+  assert.deepEqual([await showsKey(2), await showsKey(3)], [false, true], "the entry for the second key is not applied yet");
+  await entry(2).click();
+  await frame(page);
+  assert.ok(await showsKey(2), "a selected entry has all its words");
+  await switchView(page, "Laboratory");
+  await goTo(page, 370);
+  await switchView(page, "Play");
+  assert.deepEqual([await showsKey(2), await showsKey(3)], [true, true]);
+});
+
+pageTest("Entries name their key while a read has put another one on the stage", { viewport: LAPTOP }, async ({ page }) => {
+  await openRun(page, ["city"]);
+  await switchView(page, "Play");
+  await page.locator("[data-value-only]").first().waitFor();
+  await send(page, "Get", { key: "name" });
+  await page.locator(".data-heading").getByText("name", { exact: true }).waitFor();
+  assert.equal(await page.locator("[data-value-only]").count(), 0);
+});
+
+pageTest("In Play, the values stand at the ends of the logs or in the table, and never in both", { viewport: LAPTOP }, async ({ page }) => {
+  await openRun(page, ["city"]);
+  await switchView(page, "Play");
+  for (const [viewport, hasColumn] of [[LAPTOP, true], [{ width: 900, height: 650 }, false], [LAPTOP, true]]) {
+    await page.setViewportSize(viewport);
+    await page.locator(hasColumn ? ".data-table.for-screen-readers" : ".data-table:not(.for-screen-readers)").waitFor();
+    assert.equal(await page.locator("[data-row-value]:visible").count(), hasColumn ? 5 : 0);
+    assert.equal(await page.locator('[data-kv="node-0:city"]').count(), 1);
+    assert.equal(await page.getByRole("button", { name: "More keys" }).count(), 0);
+  }
 });
 
 pageTest("A second key moves nothing, and its value lights up", { viewport: LAPTOP }, async ({ page }) => {

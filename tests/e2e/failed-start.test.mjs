@@ -7,7 +7,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 
 import { eventually, pageTest } from "./harness.mjs";
-import { failOnce, isInSight } from "./page-actions.mjs";
+import { embedCode, failOnce, isInSight } from "./page-actions.mjs";
 import { DIST, PROGRAM_FILE } from "./static-server.mjs";
 
 const WASM = (await readdir(DIST)).find((name) => name.endsWith(".wasm"));
@@ -153,7 +153,7 @@ const COPIED = { fragment: "#s=default&t=1000000" };
 
 pageTest("The embed code tells pandoc to leave the frame alone, and a copy that pandoc has made says what to do", COPIED, async ({ page, url }) => {
   await page.getByRole("button", { name: "Share and save" }).click();
-  assert.match(await page.getByRole("textbox", { name: "Embed code" }).inputValue(), /^<iframe [^>]* data-external="1"/);
+  assert.match(await embedCode(page), /^<iframe [^>]* data-external="1"/);
 
   // This is what `pandoc --embed-resources` makes of a frame without that attribute.
   const copy = `data:text/html;charset=utf-8,${encodeURIComponent(await readFile(join(DIST, "index.html"), "utf8"))}`;

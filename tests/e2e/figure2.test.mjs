@@ -19,7 +19,8 @@ async function comesIntoSight(page, locator) {
   await locator.waitFor();
   const isWhole = (element) => {
     const { top, bottom } = element.getBoundingClientRect();
-    const panel = element.closest(".figures")?.getBoundingClientRect() ?? { top, bottom };
+    const isPinned = getComputedStyle(element).position === "fixed";
+    const panel = (isPinned ? undefined : element.closest(".figures")?.getBoundingClientRect()) ?? { top, bottom };
     return top >= Math.max(0, panel.top) - 1 && bottom <= Math.min(innerHeight, panel.bottom) + 1;
   };
   await eventually(page, `${locator} is in sight`, isWhole, await locator.elementHandle());
@@ -34,11 +35,16 @@ for (const [device, options] of Object.entries({ laptop: LAPTOP, phone: PHONE })
     assert.equal(await rule(page, /./).count(), 21);
     for (const each of await rule(page, /./).all()) assert.ok(await isInSight(each), `${each}`);
 
-    const before = await rule(page, "Delete a conflict").boundingBox();
+    // A phone scrolls up to the stage, so this is the place on the page.
+    const placeOf = async (rule) => {
+      const box = await rule.boundingBox();
+      return device === "phone" ? { ...box, y: box.y + (await page.evaluate(() => scrollY)) } : box;
+    };
+    const before = await placeOf(rule(page, "Delete a conflict"));
     await rule(page, "Delete a conflict").click();
     await comesIntoSight(page, page.locator(".figure-words", { hasText: /Delete your log from its first conflict.*node-0 removes entry 3/ }));
     assert.equal(await time(page), 457_000);
-    assert.deepEqual(await button(page, "3. Delete a conflict, last applied by node-0").boundingBox(), before, "no rule moves");
+    assert.deepEqual(await placeOf(button(page, "3. Delete a conflict, last applied by node-0")), before, "no rule moves");
     assert.deepEqual(await accessibilityFindings(page), []);
 
     await page.locator(".figure-words").getByRole("button", { name: "Close" }).click();

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { eventually, pageTest } from "./harness.mjs";
 import { card, pageIs } from "./lesson-actions.mjs";
-import { becomes, choose, frame, holds, isInSight } from "./page-actions.mjs";
+import { becomes, choose, embedCode, frame, holds, isInSight } from "./page-actions.mjs";
 
 const EMPTY = { open: false };
 
@@ -80,7 +80,7 @@ pageTest("The embed code of a lesson fits its column, opens the step, and takes 
   const { page } = given;
   const place = await page.locator(".lesson-place").textContent();
   await page.getByRole("button", { name: "Share and save" }).click();
-  const code = await page.getByRole("textbox", { name: "Embed code" }).inputValue();
+  const code = await embedCode(page);
   assert.equal(await page.getByRole("textbox", { name: "Step of the lesson" }).inputValue(), `${given.url}#questions=1.1`);
   const inner = await embed(given, code.replace("<iframe", `<iframe ${SANDBOX}`), 640);
   assert.equal((await page.locator("iframe").boundingBox()).width, 640);

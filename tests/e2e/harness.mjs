@@ -26,6 +26,7 @@
 // | message | `data-message` (its id), `data-kind`, `data-from`, `data-to`, `data-motion`: `flying`, `held`, `lost` |
 // | log entry: each of the last 40 indexes, even in a fold, and older ones that are unfolded | `data-log="node-0:7"`, `data-term`, `data-state`: `unsynced`, `appended`, `committed`, `applied`; in a message log `known`, `inferred`, `unknown` |
 // | key in a state machine | `data-kv="node-0:city"` |
+// | in Play on a laptop, the value at the end of a log | `data-row-value="node-0"` |
 // | clock | `data-clock`, `data-time-us`, `data-playing` |
 // | the run on the screen | `data-source`: `simulation`, `recording` or `live`; `data-lost="true"` while the node that reports a live cluster is silent |
 // | in a message log (a `recording`) | `data-rule` on a finding; `data-line` on the line that is shown |

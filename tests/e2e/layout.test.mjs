@@ -161,13 +161,13 @@ pageTest("In Play, the name of a run and the sentence about Raft each have their
   }
 });
 
-pageTest("In a small laptop's window, Learn how stays beside Play's heading, above its duration", { fragment: "#view=play", viewport: { width: 1100, height: 700 } }, async ({ page }) => {
+pageTest("On a laptop, Learn how and its duration stand together below Play's heading", { fragment: "#view=play", viewport: LAPTOP }, async ({ page }) => {
   const box = (part) => page.locator(`.about-raft ${part}`).boundingBox();
   const heading = await box("h2");
   const link = await box(".link");
   const duration = await box(".learn-more span");
-  assert.ok(link.x >= heading.x + heading.width, "the link is beside the heading");
-  assert.ok(Math.abs(link.x + link.width - duration.x - duration.width) < 1, "its duration ends where it does");
+  assert.ok(link.y >= heading.y + heading.height - 1, "the link is below the heading");
+  assert.ok(duration.x >= link.x + link.width && duration.y < link.y + link.height, "its duration follows it");
 });
 
 const STILL = { reducedMotion: "reduce", fragment: "#lesson=0" };

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { AFTER_ELECTION, frame, goTo, nodes, paused, time } from "./page-actions.mjs";
+import { AFTER_ELECTION, embedCode, frame, goTo, nodes, paused, time } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, pageTest } from "./harness.mjs";
 
 /** Waits until the logs have this many columns, all of them in view. */
@@ -83,7 +83,7 @@ pageTest("The embed code opens the run paused at the same moment, with the compl
   const columns = Math.max(...(await nodes(page)).map(({ lastIndex }) => lastIndex));
   await page.getByRole("button", { name: "Share and save" }).click();
   await eventually(page, "a link", () => document.querySelector("#share textarea")?.value.includes("#s="));
-  const code = await page.getByRole("textbox", { name: "Embed code" }).inputValue();
+  const code = await embedCode(page);
   const [, source, height] = code.match(/src="([^"]*)".* height="(\d+)"/);
   await page.setViewportSize({ width: 800, height: Number(height) });
   await openPage(new URL(source.replaceAll("&amp;", "&")).hash);

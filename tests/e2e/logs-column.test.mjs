@@ -16,7 +16,7 @@ pageTest("In Play, a request reaches every log and all data, and is answered in 
   await page.locator(".request-answer").getByText("answers that it is done").waitFor();
   assert.deepEqual(await page.locator('[data-kv$=":city"]:visible').allInnerTexts(), Array(5).fill("Bergen"));
   await page.locator('[data-node="node-0"]').press("Enter");
-  await page.locator('[data-kv="node-0:city"]').hover();
+  await page.locator('[data-row-value="node-0"]').getByText("Bergen").hover();
   assert.equal(await page.locator("[data-log]").filter({ hasText: "city = Bergen" }).count(), 5);
   await assertSafe(page);
 });

@@ -131,17 +131,18 @@ pageTest("No file is saved with a part that the host has sent wrong", WRONG_PART
 pageTest("Share offers the file first only where a link cannot work for others", { ...AFTER_COMMIT, allow: [/^other host: http:\/\/raft\.example/] }, async ({ page, url }) => {
   const order = async () => {
     await openShare(page);
-    const [first, second] = await page.locator("#share h3").allTextContents();
+    const [first, second] = await page.locator("#share .dialog-body button").allTextContents();
+    assert.deepEqual(await page.locator("#share .primary").allTextContents(), [first]);
     return [first, second, await page.getByText("This link works only on this computer").count()];
   };
-  assert.deepEqual(await order(), ["The whole page as one file", "Link to this moment", 1]);
+  assert.deepEqual(await order(), ["Save as one file", "Copy link", 1]);
   // No request leaves the browser: the test's own server answers for this name.
   await page.route("http://raft.example/**", async (route) => {
     const own = url + new URL(route.request().url()).pathname.slice(1);
     await route.fulfill({ response: await route.fetch({ url: own }) });
   });
   await page.goto(`http://raft.example/${AFTER_COMMIT.fragment}`);
-  assert.deepEqual(await order(), ["Link to this moment", "The whole page as one file", 0]);
+  assert.deepEqual(await order(), ["Copy link", "Save as one file", 0]);
   // Without HTTPS, a page has no service worker, and cannot compute hashes.
   await page.keyboard.press("Escape");
   await save(page);

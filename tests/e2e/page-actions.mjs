@@ -180,6 +180,19 @@ export function caughtUp(page) {
   return eventually(page, "the run has caught up", () => !document.querySelector(".words[inert]"));
 }
 
+/** Unfolds a part of the open dialog *Share*, unless it is unfolded. */
+export async function unfold(page, title) {
+  const folded = page.locator("#share details:not([open]) > summary").filter({ hasText: title });
+  await page.locator("#share details").first().waitFor();
+  if ((await folded.count()) > 0) await folded.click();
+}
+
+/** Returns the code with which the open dialog *Share* embeds the run. */
+export async function embedCode(page) {
+  await unfold(page, "Within another page");
+  return page.getByRole("textbox", { name: "Embed code" }).inputValue();
+}
+
 /** Opens the laboratory's menu of tools, unless it is open, and returns it. */
 export async function openTools(page) {
   const tools = page.getByRole("dialog", { name: "Tools" });

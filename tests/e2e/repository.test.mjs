@@ -25,7 +25,7 @@ async function linksIn(element) {
 
 async function openHelp(page) {
   await page.keyboard.press("?");
-  return page.locator("dialog[open] .help-scroll");
+  return page.locator("dialog[open] .dialog-body");
 }
 
 /** Dispatches the event of a panic, and returns the notice. */

@@ -4,24 +4,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 
-import {
-  AFTER_COMMIT,
-  AFTER_ELECTION,
-  FAST,
-  choose,
-  chooseScenario,
-  frame,
-  goTo,
-  leader,
-  passes,
-  pause,
-  paused,
-  play,
-  send,
-  speed,
-  time,
-  useTool,
-} from "./page-actions.mjs";
+import { AFTER_COMMIT, AFTER_ELECTION, FAST, choose, chooseScenario, embedCode, frame, goTo, leader, passes, pause, paused, play, send, speed, time, unfold, useTool } from "./page-actions.mjs";
 import { accessibilityFindings, eventually, focusReaches, pageTest } from "./harness.mjs";
 
 /** Returns the state of all nodes, from their attributes on the stage. */
@@ -66,6 +49,7 @@ async function someRun(page) {
 
 async function saved(page, button) {
   const dialog = await openShare(page);
+  await unfold(page, / as (SVG|PNG)$/.test(button) ? "Pictures and paper" : "Files for programs");
   const [download] = await Promise.all([
     page.waitForEvent("download"),
     dialog.getByRole("button", { name: button, exact: true }).click(),
@@ -292,6 +276,7 @@ pageTest("In Play, the diagram is saved too, the stage has what moves on it, and
 
   await page.evaluate(() => (HTMLCanvasElement.prototype.toBlob = (done) => done(null)));
   const dialog = await openShare(page);
+  await unfold(page, "Pictures and paper");
   await dialog.getByRole("button", { name: "Diagram as PNG" }).click();
   await dialog.getByText("nothing was saved").waitFor();
 });
@@ -308,8 +293,9 @@ pageTest("While logs are typed, they are printed, and not the run behind them", 
 pageTest("An embedded page shows only the chosen panels, and plays at once", AFTER_COMMIT, async ({ page, openPage }) => {
   await someRun(page);
   const dialog = await openShare(page);
+  await unfold(page, "Within another page");
   await dialog.getByRole("checkbox", { name: "play at once" }).check();
-  const code = await dialog.getByRole("textbox", { name: "Embed code" }).inputValue();
+  const code = await embedCode(page);
   const source = code.match(/src="([^"]*)"/)[1].replaceAll("&amp;", "&");
   assert.match(source, /&embed=stage,logs&play$/);
   await openPage(new URL(source).hash);
@@ -326,7 +312,8 @@ pageTest("An embedded run plays the author's scene, stops, and plays it again", 
   const { name } = await leader(page);
   await choose(page, name, "Crash");
   await goTo(page, 340);
-  const code = await (await openShare(page)).getByRole("textbox", { name: "Embed code" }).inputValue();
+  await openShare(page);
+  const code = await embedCode(page);
   const { page: reader, openPage } = await newProfile();
   await openPage(new URL(code.match(/src="([^"]*)"/)[1].replaceAll("&amp;", "&")).hash);
   assert.equal((await leader(reader)).name, name);
@@ -341,7 +328,8 @@ pageTest("An embedded run plays the author's scene, stops, and plays it again", 
 
 pageTest("An embedded answer opens at the step at which it was copied, and the tab names it", { fragment: "#faq=split-brain" }, async ({ page, newProfile }) => {
   assert.equal(await page.title(), `${await page.locator("#faq-question").textContent()} · Mini-Raft`);
-  const code = await (await openShare(page)).getByRole("textbox", { name: "Embed code" }).inputValue();
+  await openShare(page);
+  const code = await embedCode(page);
   const { page: reader, openPage } = await newProfile();
   await openPage(new URL(code.match(/src="([^"]*)"/)[1].replaceAll("&amp;", "&")).hash);
   await reader.locator(".foot").getByText(/^1 of \d/).waitFor();

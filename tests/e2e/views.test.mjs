@@ -37,10 +37,10 @@ pageTest("A first visitor gets Play, with one main button, and scripts find thei
   await pause(page);
   await page.getByLabel("Operation").selectOption({ index: 3 });
   await page.getByLabel("Expected").waitFor();
-  // One line names the paper's words, after the plain ones.
+  // One line names the paper's words, after the plain ones, and one heading the state machine.
   const paperWords = await page.locator(".paper-words").innerText();
-  assert.match(paperWords, /^Vote requests.*RequestVote.*copies.*AppendEntries.*Data.*state machine/);
-  const others = (await page.locator(".page").innerText()).replace(paperWords, "");
+  assert.match(paperWords, /^Vote requests.*RequestVote.*copies.*AppendEntries/);
+  const others = (await page.locator(".page").innerText()).replace(paperWords, "").replace("State machine", "");
   assert.doesNotMatch(others, /seed|pre-?vote|quorum|index|RequestVote|AppendEntries|state machine/i);
   assert.ok(await isInSight(page.getByRole("button", { name: "Learn how it works" })));
   assert.equal(await page.locator('[data-source="simulation"], [data-timeline], [data-log="node-0:1"]').count(), 3);

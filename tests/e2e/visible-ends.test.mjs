@@ -50,12 +50,12 @@ pageTest("On a small phone, a request to the first leader has its words", { frag
   await page.locator('[data-message][data-from="you"] text', { hasText: "city = Oslo" }).waitFor({ state: "attached" });
 });
 
-pageTest("In Play, the buttons of a server are as large as the room allows", PLAY, async ({ page }) => {
+pageTest("In Play, the buttons of a server fill its strip, in the normal size of text", PLAY, async ({ page }) => {
   await select(page, "node-2");
   const [room, last] = await Promise.all([".strip", ".strip .actions > :last-child"].map((part) => page.locator(part).boundingBox()));
   const free = room.y + room.height - (last.y + last.height);
   assert.ok(free >= 0 && free < last.height, `${free} px are free`);
-  assert.ok(await button(page, "Crash").evaluate((crash) => parseFloat(getComputedStyle(crash).fontSize) >= 16));
+  assert.ok(await button(page, "Crash").evaluate((crash) => parseFloat(getComputedStyle(crash).fontSize) >= 15));
 });
 
 pageTest("Twenty arrow keys on a slider are one step, and all tabs are whole", { ...AFTER_COMMIT, viewport: { width: 1280, height: 720 } }, async ({ page }) => {

@@ -24,7 +24,7 @@ use crate::panels::course::{Course, Ending};
 use crate::panels::faq::Faq;
 use crate::panels::handout::Handout;
 use crate::panels::help::Help;
-use crate::panels::lesson::{Lesson, SkipToLesson, provide_lesson};
+use crate::panels::lesson::{Lesson, SkipToLesson, provide_lesson, use_is_solved};
 use crate::panels::logs_column::LogsColumn;
 use crate::panels::message_log::{Findings, Line, MessageLogSide};
 use crate::panels::notice::Notice;
@@ -34,6 +34,7 @@ use crate::panels::scenarios::Scenarios;
 use crate::panels::share::Share;
 use crate::panels::sidebar::Sidebar;
 use crate::panels::sign_in::SignIn;
+use crate::panels::source::use_is_out_of_date;
 use crate::panels::speech::Speech;
 use crate::panels::stage::{CutHint, FocusAfterMove, Stage, Strip};
 use crate::panels::state_machines::RequestForm;
@@ -42,7 +43,7 @@ use crate::panels::typed_logs::TypedLogs;
 use crate::state::preferences::has_closed_experiments;
 use crate::state::{
     Dialogs, Dispatcher, LanguageChoice, Preferences, Refresh, RunHandle, SharedViews, effect, keep_progress,
-    remembered_mode, set_root_attribute, use_dialogs, use_dispatcher, use_run, use_shared,
+    remembered_mode, set_root_attribute, use_dialogs, use_dispatcher, use_preferences, use_run, use_shared,
 };
 use crate::ui::{For, MoreBelow, Show, end_change, watch_size};
 use crate::{frame_loop, keyboard};
@@ -160,9 +161,16 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     let has_experiment = use_run().view(Refresh::Event, |session| {
         session.screen().has(Feature::Experiments) && has_experiments(session)
     });
-    provide_lesson();
+    let lesson = provide_lesson();
     provide_counterexample();
     FocusAfterMove::provide();
+    let explains_message = use_run().view(Refresh::Event, |session| {
+        session.screen().has(Feature::MessageDetails) && session.selected_flight().is_some()
+    });
+    let is_solved = use_is_solved();
+    let is_out_of_date = use_is_out_of_date();
+    let open_tab = use_preferences().tab;
+    let figure = use_run().view(Refresh::Event, figure);
     let drawers = Drawers::new();
     // The bar grows with *More*, and the style sheet pins a strip above it.
     let foot_height = RwSignal::new(0.0);
@@ -179,6 +187,13 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             class:has-card=move || shared.has(Feature::Card)
             class:has-course=move || shared.is_led_by(Leads::Course)
             class:has-many-servers=move || has_many_servers.get()
+            class:asks-about-logs=move || figure.get() == Some(QuestionFigure::Logs)
+            class:explains-message=explains_message
+            class:is-solved=is_solved
+            class:is-out-of-date=is_out_of_date
+            class:is-drawing=move || shared.is_drawing.get()
+            data-card=move || shared.is_led_by(Leads::Lesson).then(|| lesson.read().kind)
+            data-tab=open_tab
             data-panels=panels
             data-subject=subject
             data-message-log=move || shared.has(Feature::Findings).then_some("")
@@ -189,7 +204,7 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             on:keydown=move |key| if key.key() == "Escape" { drawers.close() }
         >
             <Show when=move || shared.has(Feature::TopBar) fallback=FrameHeader><TopBar/></Show>
-            <Run/>
+            <Run figure/>
             <Bar drawers height=foot_height/>
             <MoreBelow/>
             <i class="zoom-ruler" use:watch_size=measure_zoom></i>
@@ -212,10 +227,13 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
 
 /// The two columns: the stage with its caption, and the logs with all that belongs to them, or the course.
 #[component]
-fn Run() -> impl IntoView {
+fn Run(figure: Memo<Option<QuestionFigure>>) -> impl IntoView {
     let shared = use_shared();
+    let notice = use_run().view(Refresh::Event, |session| {
+        let notice = session.player.notices.current();
+        (!notice.title.is_empty()).then(|| notice.tone.name())
+    });
     // A question that brings its own logs takes the room of the run's.
-    let figure = use_run().view(Refresh::Event, figure);
     let has_figure = move || figure.get().is_some();
     let shows_course = move || shared.is_led_by(Leads::Course);
     let strip = use_run().view(Refresh::Event, strip_view);
@@ -231,7 +249,7 @@ fn Run() -> impl IntoView {
     });
     view! {
         <main class="run" data-figure=move || figure.get().map(QuestionFigure::name)>
-            <div class="scene" class:has-strip=move || strip.read().is_some()>
+            <div class="scene" class:has-strip=move || strip.read().is_some() data-notice=notice>
                 <Stage attr:data-covered=shows_only_logs attr:inert=move || shows_only_logs() || is_catching_up.get()/>
                 <Notice/>
                 <div class="words" inert=move || is_catching_up.get()><Strip view=strip/><Words/></div>

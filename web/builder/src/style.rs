@@ -11,7 +11,7 @@ use crate::html::insert_at;
 const MARKER: &str = "<!-- The style sheet comes here";
 /// The sheets that the panels' sheets build on, and those that override them. Between equally specific rules, the
 /// later one wins.
-const FIRST: [&str; 4] = ["tokens.css", "base.css", "layout.css", "parts.css"];
+const FIRST: [&str; 3] = ["tokens.css", "base.css", "layout.css"];
 const LAST: [&str; 3] = ["embed.css", "projector.css", "handout.css"];
 
 /// Writes the joined sheet into `folder`, and links it in the page there.

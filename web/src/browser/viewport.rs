@@ -6,7 +6,7 @@ use web_sys::{DomRect, Element};
 use super::{find, find_all};
 
 /// What a layout may pin to the bottom of the window.
-const PINNED: &str = ".foot, .requests, .lesson-help, .experiment";
+const PINNED: &str = ".foot, .requests, .lesson-help, .experiment, .figure-words";
 
 /// Whether the page is inside another one.
 pub fn is_in_frame() -> bool {

@@ -73,6 +73,10 @@ pub struct SharedViews {
     pub has_more_data: Memo<bool>,
     /// Whether the table of data stands below the logs, without a click.
     pub has_data_table: Memo<bool>,
+    /// Whether the user has asked that table for all keys.
+    pub is_data_expanded: RwSignal<bool>,
+    /// The width of the values at the ends of the logs, or 0 if they are not there. They take the place of the table.
+    pub data_column_px: RwSignal<f64>,
     /// Whether that table has room for all keys.
     pub shows_all_keys: RwSignal<bool>,
     /// How much larger menus and panels are in this window than on a laptop: `--px` of `style/tokens.css`.
@@ -146,6 +150,8 @@ impl SharedViews {
             has_more_data: run
                 .view(Refresh::Event, move |session| parts.get().has(Part::Data) && hides_data(session)),
             has_data_table: run.steady_view(has_table),
+            is_data_expanded: RwSignal::new(false),
+            data_column_px: RwSignal::new(0.0),
             shows_all_keys: RwSignal::new(false),
             zoom: RwSignal::new(1.0),
             screen,
@@ -164,6 +170,11 @@ impl SharedViews {
     /// The same for a region or a control that no lesson introduces.
     pub fn has(self, feature: Feature) -> bool {
         self.screen.get().has(feature)
+    }
+
+    /// Whether the values stand at the ends of the logs.
+    pub fn has_data_column(self) -> bool {
+        self.has(Feature::DataInRows) && self.data_column_px.get() > 0.0
     }
 
     pub fn is_led_by(self, leads: Leads) -> bool {

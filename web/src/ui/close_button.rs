@@ -1,5 +1,6 @@
 //! The button that closes a popover.
 
+use crate::ui::{Glyph, Icon};
 use leptos::prelude::*;
 use mini_raft_presenter::t;
 
@@ -17,7 +18,7 @@ pub fn CloseButton(
             popovertargetaction="hide"
             aria-label=t!("Close")
         >
-            "✕"
+            <Icon glyph=Glyph::Close/>
         </button>
     }
 }

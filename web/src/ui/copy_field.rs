@@ -15,6 +15,9 @@ pub fn CopyField(
     button: &'static str,
     /// The height of the field, in lines.
     rows: u32,
+    /// Whether its button is the main one of the dialog.
+    #[prop(optional, into)]
+    is_primary: Signal<bool>,
     text: Signal<String>,
 ) -> impl IntoView {
     let field = NodeRef::<html::Textarea>::new();
@@ -32,7 +35,7 @@ pub fn CopyField(
         });
     };
     view! {
-        <div>
+        <div class="copy-field">
             <textarea
                 class="copied"
                 readonly
@@ -43,10 +46,8 @@ pub fn CopyField(
                 node_ref=field
                 prop:value=move || text.get()
             ></textarea>
-            <p class="files">
-                <button class="primary" type="button" on:click=copy>{button}</button>
-                <span class="note" role="status">{status}</span>
-            </p>
+            <button class:primary=is_primary type="button" on:click=copy>{button}</button>
+            <span class="note" role="status">{status}</span>
         </div>
     }
 }

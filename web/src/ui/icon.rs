@@ -20,6 +20,8 @@ pub enum Glyph {
     /// Opens the menu of languages.
     Language,
     Menu,
+    Help,
+    Close,
     Undo,
     Redo,
     Split,
@@ -45,6 +47,8 @@ pub fn Icon(glyph: Glyph) -> impl IntoView {
         Glyph::StepForward => (true, "M3 3l7 5-7 5zM11 3h2v10h-2z"),
         Glyph::StepBack => (true, "M13 3l-7 5 7 5zM3 3h2v10H3z"),
         Glyph::Menu => (false, "M2.5 4h11M2.5 8h11M2.5 12h11"),
+        Glyph::Help => (false, "M8 1.2a6.8 6.8 0 1 0 .01 0M6.1 6.3A1.9 1.9 0 1 1 8 8.2V9M8 11.4v.1"),
+        Glyph::Close => (false, "M4 4l8 8M12 4l-8 8"),
         Glyph::Undo => (false, "M5.5 3l-3 3.2 3 3.2M2.5 6.2h7.7a3.3 3.3 0 0 1 0 6.6H8"),
         Glyph::Redo => (false, "M10.5 3l3 3.2-3 3.2M13.5 6.2H5.8a3.3 3.3 0 0 0 0 6.6H8"),
         Glyph::Split => (false, "M1 8h3.5M11.5 8H15M9.5 2L7 6.7l2 2.6L6.5 14"),

@@ -4,8 +4,8 @@
 //!
 //! - A control keeps its place. Disable a tool that cannot act, and do not remove it. In a narrow window, tools with the
 //!   class `rare` wait behind *More*.
-//! - There are five kinds of buttons: the main one (`primary`), a plain one, a `tool` of the bar, one that looks like a
-//!   `link`, and a `square` one for a single sign. Of the first three, only the main one may wrap.
+//! - Every part comes from the kit in `style/kit/`. A view or a dialog has one `primary` button. The bar's buttons are
+//!   `tool`s. Only the main button may wrap.
 //! - To scroll to an element, call `browser::reveal`, which keeps it clear of the pinned controls.
 //! - To move the focus, call `browser::focus`. In an iframe, it never takes the focus from the host.
 

@@ -8,7 +8,7 @@ use web_sys::{HtmlDialogElement, MouseEvent};
 use super::english::stays_english;
 use crate::browser;
 use crate::state::{Dialog, effect, use_dialogs};
-use crate::ui::Show;
+use crate::ui::{Glyph, Icon, Show};
 
 /// Returns the node for the element of this dialog, which opens and closes with it.
 pub fn dialog_element(which: Dialog) -> NodeRef<html::Dialog> {
@@ -81,7 +81,7 @@ pub fn Modal(
     };
     view! {
         <dialog
-            class="help"
+            class="dialog"
             id=name
             lang=stays_english().then_some("en")
             aria-labelledby=labelled_by
@@ -90,11 +90,11 @@ pub fn Modal(
             on:pointerdown:capture=move |press| backdrop.note_press(&press)
             on:click=click
         >
-            <div class="help-box">
+            <div class="dialog-box">
                 <header role="none">
                     <h2 id=title_id>{title}</h2>
                     <button class="square" type="button" aria-label=t!("Close") on:click=move |_| dialogs.close()>
-                        "✕"
+                        <Icon glyph=Glyph::Close/>
                     </button>
                 </header>
                 <Show when=move || dialogs.is_open(dialog)>{children()}</Show>

@@ -13,7 +13,7 @@ pub fn OnceCaughtUp(children: ChildrenFn) -> impl IntoView {
         run.view(Refresh::Event, |session| session.player.notices.progress().unwrap_or_default().to_owned());
     move || {
         if is_catching_up.get() {
-            view! { <p class="help-scroll">{move || progress.get()}</p> }.into_any()
+            view! { <p class="dialog-body">{move || progress.get()}</p> }.into_any()
         } else {
             // What the children read while they are built must not build them again.
             untrack(&*children)

@@ -9,9 +9,13 @@ use mini_raft_presenter::{t, text};
 
 use crate::browser;
 
-/// The button that saves the page as one file, and how that went.
+/// The row that saves the page as one file. `about` says what the file is good for.
 #[component]
-pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
+pub fn SaveOneFile(
+    file: Signal<PageFile>,
+    #[prop(into)] about: Signal<String>,
+    #[prop(optional)] is_primary: bool,
+) -> impl IntoView {
     let status = RwSignal::new(String::new());
     let is_busy = RwSignal::new(false);
     let save = move |_| {
@@ -32,7 +36,8 @@ pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
         });
     };
     view! {
-        <p class="files">
+        <p class="setting">
+            <span>{t!("The whole page as one file")}<small>{about}</small></span>
             <button class:primary=is_primary type="button" on:click=save>{t!("Save as one file")}</button>
             <span class="note" role="status">{status}</span>
         </p>
@@ -43,5 +48,5 @@ pub fn SaveOneFile(file: Signal<PageFile>, is_primary: bool) -> impl IntoView {
 #[component]
 pub fn LocalLinkWarning() -> impl IntoView {
     (!works_for_others(&browser::address()))
-        .then(|| view! { <p class="warning">{text::share::LOCAL_LINK.get()}</p> })
+        .then(|| view! { <p class="box warning">{text::share::LOCAL_LINK.get()}</p> })
 }

@@ -67,6 +67,8 @@ pub fn Slider(
     // Each change is a step of the run, so only the release makes one. Until then, the words follow the thumb.
     let dragged = RwSignal::new(None);
     let words = move || scale.text(dragged.get().unwrap_or_else(|| value.get()));
+    let filled =
+        move || format!("{}%", dragged.get().map_or(position.get(), |value| scale.position_of(value)));
     let value_of = move |event: Event| {
         event_target_value(&event).parse::<u32>().ok().map(|position| scale.value_at(position.into()))
     };
@@ -111,6 +113,7 @@ pub fn Slider(
                 step="1"
                 max=POSITIONS
                 aria-valuetext=words
+                style=("--filled", filled)
                 prop:value=move || position.get().to_string()
                 on:input=move |event| dragged.set(value_of(event))
                 on:change=change

@@ -62,6 +62,8 @@ pub struct EntryView {
     pub is_just_applied: bool,
     /// Whether its label is drawn as [`key_and_value`], which may take two lines.
     pub is_split: bool,
+    /// Whether the key of that label is only for scripts.
+    pub is_value_only: bool,
     /// The motion with which it has come to this look and place.
     pub change: Option<Change>,
     /// Further attributes, for screen readers and scripts. An element keeps their names and their order.
@@ -90,6 +92,7 @@ impl EntryView {
             ("data-look", Some(self.mark.name().to_owned())),
             ("data-noop", self.is_noop.then(String::new)),
             ("data-empty", (!self.is_noop && self.label.is_empty()).then(String::new)),
+            ("data-value-only", self.is_value_only.then(String::new)),
             ("data-unsynced", self.is_unsynced.then(String::new)),
             ("data-skipped", self.is_skipped.then(String::new)),
             ("data-safe", self.is_safe.map(|is_safe| if is_safe { "yes" } else { "no" }.to_owned())),

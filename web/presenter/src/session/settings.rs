@@ -392,7 +392,7 @@ mod tests {
     }
 
     #[test]
-    fn the_limits_are_as_the_form_says() {
+    fn a_value_beyond_its_limits_is_refused_beside_its_field() {
         for (path, good, bad) in [
             ("nodes", ["5", "9"], ["0", "10"]),
             ("config.election_timeout_ms[0]", ["51", "300"], ["50", "301"]),

@@ -5,17 +5,18 @@ pub struct Setting {
     /// The path of its value in the JSON of a scenario.
     pub path: &'static str,
     pub name: &'static str,
-    /// The allowed values, or the effect of a switch.
-    pub limits: &'static str,
+    pub unit: &'static str,
+    /// What the name does not say: the effect of a switch, or the meaning of 0.
+    pub note: &'static str,
     pub is_switch: bool,
 }
 
-const fn setting(path: &'static str, name: &'static str, limits: &'static str) -> Setting {
-    Setting { path, name, limits, is_switch: false }
+const fn setting(path: &'static str, name: &'static str, unit: &'static str, note: &'static str) -> Setting {
+    Setting { path, name, unit, note, is_switch: false }
 }
 
-const fn switch(path: &'static str, name: &'static str, description: &'static str) -> Setting {
-    Setting { path, name, limits: description, is_switch: true }
+const fn switch(path: &'static str, name: &'static str, note: &'static str) -> Setting {
+    Setting { path, name, unit: "", note, is_switch: true }
 }
 
 /// How many of the first [`SETTINGS`] the form always shows. People rarely change the others.
@@ -38,15 +39,15 @@ pub(super) const CHECK_QUORUM_POSITION: usize = 5;
 
 /// All settings, in the order of the form.
 pub const SETTINGS: [Setting; 11] = [
-    setting("nodes", "Nodes", "1 to 9"),
-    setting("config.election_timeout_ms[0]", "Election timeout, from", "ms; over a heartbeat"),
-    setting("config.election_timeout_ms[1]", "… to", "ms; up to an hour"),
-    setting("config.heartbeat_ms", "Heartbeat every", "ms; from 1"),
-    switch("config.pre_vote", "PreVote", "ask before an election"),
-    switch("config.check_quorum", "CheckQuorum", "step down without a majority"),
-    setting("disk.sync_ms[0]", "A disk syncs in", "ms; from 0"),
-    setting("disk.sync_ms[1]", "… to", "ms; up to an hour"),
-    setting("config.max_entries_per_append", "Entries in a message", "1 to 10,000"),
-    setting("config.max_inflight", "Messages in flight", "0 (no pipelining) to 10,000"),
-    setting("config.snapshot_every", "Snapshot every", "entries; 0: 100,000"),
+    setting("nodes", "Nodes", "", "1 to 9"),
+    setting("config.election_timeout_ms[0]", "Election timeout, from", "ms", ""),
+    setting("config.election_timeout_ms[1]", "… to", "ms", ""),
+    setting("config.heartbeat_ms", "Heartbeat every", "ms", ""),
+    switch("config.pre_vote", "PreVote", "Ask before an election."),
+    switch("config.check_quorum", "CheckQuorum", "Step down without a majority."),
+    setting("disk.sync_ms[0]", "A disk syncs in", "ms", ""),
+    setting("disk.sync_ms[1]", "… to", "ms", ""),
+    setting("config.max_entries_per_append", "Entries in a message", "", ""),
+    setting("config.max_inflight", "Messages in flight", "", "0 means no pipelining."),
+    setting("config.snapshot_every", "Snapshot every", "", "In entries. 0 means 100,000."),
 ];

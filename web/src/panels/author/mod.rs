@@ -70,7 +70,7 @@ fn Contents() -> impl IntoView {
     let only_asks = Memo::new(move |_| form.read().only_asks);
     let kind_option = move |name: &'static str, value: bool| {
         let choose = move |_| form.update(|form| form.only_asks = value);
-        view! { <label><input type="radio" name="author-kind" prop:checked=move || only_asks.get() == value on:change=choose/> {name}</label> }
+        view! { <label class="tick"><input type="radio" name="author-kind" prop:checked=move || only_asks.get() == value on:change=choose/> {name}</label> }
     };
     let contents = move || {
         let only_asks = only_asks.get();
@@ -81,7 +81,7 @@ fn Contents() -> impl IntoView {
         }
     };
     view! {
-        <div class="help-scroll" tabindex="0" data-scrolls="">
+        <div class="dialog-body" tabindex="0" data-scrolls="">
             <EnglishNote/>
             <div class="author-kind" role="radiogroup" aria-label="Kind of lesson">
                 {kind_option("Only a question", true)}
@@ -136,7 +136,7 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
         <p>{if only_asks { ABOUT_QUESTION } else { ABOUT }}</p>
         <section hidden=only_asks>
             <h3>"The solution"</h3>
-            <ol>{steps}</ol>
+            <ol class="numbered">{steps}</ol>
         </section>
         <div class="author-fields">
             {(!only_asks).then(|| view! {
@@ -145,8 +145,8 @@ fn Form(suggestions: Suggestions) -> impl IntoView {
             })}
             <TextField name=label::ASK rows=2 form of={|form| &mut form.ask}/>
             <ChoiceField name=label::ANSWER choices=answers suggestions form of={|form| &mut form.answer}/>
-            <p class="author-key" role="status">{move || named(&right_answer.read())}</p>
-            <p class="warning" hidden=move || !form.read().reveals_solution()>{REVEALS}</p>
+            <p class="box author-key" role="status">{move || named(&right_answer.read())}</p>
+            <p class="box warning" hidden=move || !form.read().reveals_solution()>{REVEALS}</p>
             <TextField name=label::BECAUSE rows=2 form of={|form| &mut form.because}/>
             {(!only_asks).then(|| view! {
                 <TextField name=label::SAY rows=2 form of={|form| &mut form.say}/>
@@ -196,7 +196,7 @@ fn OwnGoalName(form: RwSignal<LessonForm>) -> impl IntoView {
 fn OnlySmallMoves(form: RwSignal<LessonForm>) -> impl IntoView {
     let switch = move |_| form.update(|form| form.only_small_moves = !form.only_small_moves);
     view! {
-        <label class="author-switch">
+        <label class="tick">
             <input type="checkbox" prop:checked=move || form.read().only_small_moves on:change=switch/>
             {label::ONLY_SMALL_MOVES}
         </label>
@@ -268,15 +268,14 @@ fn Finished(suggestions: StoredValue<Suggestions>, form: RwSignal<LessonForm>) -
                 <p>"Still missing or wrong:"</p>
                 <ul class="author-mistakes">{mistakes}</ul>
             </div>
-            <p class="files">
+            <p class="buttons">
                 <button class="primary" type="button" disabled=is_wrong on:click=try_it>"Try it"</button>
                 <button type="button" disabled=is_wrong on:click=save>"Save as a file"</button>
             </p>
             <div hidden=move || fragment.read().is_empty()>
-                <p class="note">"Students can open the lesson without a network, from one file that has the whole page in it:"</p>
-                <SaveOneFile file is_primary=false/>
+                <SaveOneFile file about="Students can open it without a network."/>
                 <LocalLinkWarning/>
-                <CopyField name="Link to the lesson" button="Copy link" rows=2 text=link/>
+                <CopyField name="Link to the lesson" button="Copy link" rows=1 text=link/>
             </div>
             <p class="note" hidden=move || is_wrong() || !fragment.read().is_empty()>
                 "The lesson is too long for a link. Press “Save as a file”, and send that."

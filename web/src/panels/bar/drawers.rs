@@ -49,10 +49,10 @@ impl Drawers {
         }
     }
 
-    /// Closes *More* when the user turns to the rest of the page, or to the main button.
+    /// Closes *More* when the user turns to the rest of the page, to the main button, or to a rule of *Break it*.
     pub fn close_after_click(self, click: &Event) {
-        let turns_away =
-            browser::is_inside(click, ".top, .run, .primary") && !browser::is_inside(click, ".requests");
+        let turns_away = browser::is_inside(click, ".top, .run, .primary, [data-rule]")
+            && !browser::is_inside(click, ".requests");
         if self.controls.get_untracked() && turns_away {
             self.controls.set(false);
         }

@@ -57,7 +57,7 @@ pub fn LastChecked() -> impl IntoView {
 
 #[component]
 pub fn CheckedBox(checked: Checklist) -> impl IntoView {
-    view! { <section class="checked"><h2>{sentence(&checked.title)}</h2>{checked_lines(checked)}</section> }
+    view! { <section class="box checked"><h2>{sentence(&checked.title)}</h2>{checked_lines(checked)}</section> }
 }
 
 /// The lines of Figure 2, with the one in bold that has decided.

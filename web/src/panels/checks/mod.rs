@@ -62,7 +62,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
     });
     view! {
         <button
-            class="checks-badge"
+            class="quiet checks-badge"
             class:unsettled=move || view.read().holds().is_none()
             class:highlighted=move || shared.highlights(Part::Checks)
             hidden=move || !shared.shows(Part::Checks) || (is_first_screen.get() && holds())
@@ -88,7 +88,7 @@ fn BadgeAndList(#[prop(into)] view: Signal<ChecksView>) -> impl IntoView {
                 <CloseButton popover="checks-list"/>
             </header>
             <Show when=move || !view.read().details.is_empty()><EnglishNote/></Show>
-            <ul class="checks-details" hidden=move || view.read().details.is_empty()>
+            <ul class="box checks-details" hidden=move || view.read().details.is_empty()>
                 <For each=move || view.read().details.clone() key=Clone::clone let:violation>
                     <Violation violation/>
                 </For>
@@ -163,7 +163,7 @@ fn property(property: Property, holds: Option<bool>, known: &[&str]) -> impl Int
             <span class="checks-mark" role="img" aria-label=state>{sign(holds)}</span>
             <div>
                 <b>{text::property(property.name())}</b>
-                <span class="checks-section">{translate(property.section())}</span>
+                <span class="note checks-section">{translate(property.section())}</span>
                 <p>{explained_except(known, translate(property.about()))}</p>
                 {holds.is_none().then(|| view! { <p>{t!("Not judged here: the page does not see the requests of other clients.")}</p> })}
             </div>

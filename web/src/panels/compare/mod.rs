@@ -13,7 +13,9 @@ use web_sys::MouseEvent;
 use crate::browser;
 use crate::panels::playback::{PlayButton, Steps};
 use crate::state::{Dialog, Refresh, effect, use_dialogs, use_dispatcher, use_run};
-use crate::ui::{Backdrop, Entry, InEnglish, Show, Term, dialog_element, explained, node_name, sentence};
+use crate::ui::{
+    Backdrop, Entry, Glyph, Icon, InEnglish, Show, Term, dialog_element, explained, node_name, sentence,
+};
 
 /// The labels of the current branch and of the other one.
 const SIDES: [&str; 2] = ["A", "B"];
@@ -55,7 +57,7 @@ fn TwoBranches() -> impl IntoView {
         move || view.read().as_ref().is_some_and(|view| !view.at_ends && view.too_late.is_none());
     view! {
         <dialog
-            class="help compare"
+            class="dialog compare"
             lang="en"
             aria-labelledby="compare-title"
             data-compare=""
@@ -64,19 +66,19 @@ fn TwoBranches() -> impl IntoView {
             on:pointerdown:capture=move |press| backdrop.note_press(&press)
             on:click=click
         >
-            <div class="help-box">
+            <div class="dialog-box">
                 <header role="none">
                     <h2 id="compare-title">"Two branches"</h2>
                     <Show when=shows_present>
                         <div class="compare-playback"><PlayButton clock/><Steps clock/></div>
                     </Show>
-                    <div class="compare-moments" role="group" aria-label="When">
+                    <div class="tabs" role="group" aria-label="When">
                         <WhenButton name="At the same time" at_ends=false view/>
                         <WhenButton name="Where they end" at_ends=true view/>
                     </div>
-                    <button class="square" type="button" aria-label="Close" on:click=move |_| stop()>"✕"</button>
+                    <button class="square" type="button" aria-label="Close" on:click=move |_| stop()><Icon glyph=Glyph::Close/></button>
                 </header>
-                <div class="help-scroll" tabindex="0" data-scrolls="">
+                <div class="dialog-body" tabindex="0" data-scrolls="">
                     {move || view.read().as_ref().map(contents)}
                 </div>
             </div>
@@ -109,7 +111,7 @@ fn contents(view: &CompareView) -> impl IntoView + use<> {
             <dl class="compare-sides">
                 {view.sides.iter().zip(SIDES).map(|(of, letter)| side(of, letter)).collect_view()}
             </dl>
-            <p class="compare-first" data-first-difference=position>{explained(about(first))}</p>
+            <p class="box compare-first" data-first-difference=position>{explained(about(first))}</p>
             {view.read.as_ref().map(|words| view! { <p><b>{sentence(words)}</b></p> })}
             {view.stopped_client.as_ref().map(|words| view! { <p>{sentence(words)}</p> })}
             <h3>{explained("Logs")}</h3>

@@ -11,7 +11,7 @@ use mini_raft_presenter::{t, trn};
 use super::faq::WalkthroughButtons;
 use crate::browser;
 use crate::state::{Dialog, Refresh, effect, use_dialogs, use_dispatcher, use_run};
-use crate::ui::{EnglishNote, Show, explained, sentence};
+use crate::ui::{EnglishNote, Glyph, Icon, Show, explained, sentence};
 
 /// Gives the card and its button their view.
 pub fn provide_counterexample() {
@@ -48,7 +48,7 @@ pub fn Counterexample() -> impl IntoView {
                 </button>
                 <WalkthroughButtons/>
                 <button class="square" type="button" aria-label=t!("Close") title=t!("The run stays") on:click=leave>
-                    "✕"
+                    <Icon glyph=Glyph::Close/>
                 </button>
                 <h2 id="case-title">{move || view.read().title.clone()}</h2>
             </header>
@@ -72,7 +72,7 @@ fn Step(step: StepView, is_current: Signal<bool>) -> impl IntoView {
     };
     view! {
         <li class:current=is_current>
-            <button type="button" on:click=go>
+            <button class="box" type="button" on:click=go>
                 <small>{at}</small>" "
                 <span lang=is_english.then_some("en")>{sentence(say)}</span>
                 {(!verdict.is_empty()).then(|| view! { " "<b>{sentence(verdict)}</b> })}
@@ -125,7 +125,7 @@ fn Explanation(view: Memo<CounterexampleView>) -> impl IntoView {
                 <Show when=move || view.read().is_changed>
                     <p>{t!("You have changed this run, so the explanation no longer applies.")}</p>
                 </Show>
-                <ol class="case-cards">{move || (1_usize..).zip(steps.get()).map(step_view).collect_view()}</ol>
+                <ol class="items case-cards">{move || (1_usize..).zip(steps.get()).map(step_view).collect_view()}</ol>
             </div>
         </div>
     }
@@ -136,7 +136,7 @@ fn OtherRuns(view: Memo<CounterexampleView>) -> impl IntoView {
     let send = use_send();
     let has_run = move || !view.read().steps.is_empty();
     view! {
-        <div class="case-more" role="group" aria-label=t!("More about this rule")>
+        <div class="buttons case-more" role="group" aria-label=t!("More about this rule")>
             <button
                 type="button"
                 title=t!("The same steps with the rule, side by side")
@@ -186,7 +186,7 @@ fn Search(search: Signal<SearchView>) -> impl IntoView {
         })
     };
     view! {
-        <div class="case-search">
+        <div class="box setting case-search">
             <span><span role="status">{move || status.get()}</span>{progress}</span>
             <button
                 type="button"

@@ -43,10 +43,10 @@ fn AfterEssentials() -> impl IntoView {
     let open = use_open_lesson();
     let go_on = move |_| open(Unit::Lesson(LAST_ESSENTIAL + 1));
     view! {
-        <div class="help-scroll" tabindex="0" data-scrolls="">
-            <ol>{essential_takeaways()}</ol>
+        <div class="dialog-body" tabindex="0" data-scrolls="">
+            <ol class="numbered">{essential_takeaways()}</ol>
             <p><b>{t!("That is the heart of Raft. You can stop here, or choose a subject.")}</b></p>
-            <p class="files"><button class="primary" type="button" on:click=go_on>{t!("Next lesson")}</button></p>
+            <p class="buttons"><button class="primary" type="button" on:click=go_on>{t!("Next lesson")}</button></p>
             <Subjects/>
         </div>
     }
@@ -56,8 +56,8 @@ fn AfterEssentials() -> impl IntoView {
 fn AfterCourse() -> impl IntoView {
     let show_course = use_show_course();
     view! {
-        <div class="help-scroll" tabindex="0" data-scrolls="">
-            <ol>
+        <div class="dialog-body" tabindex="0" data-scrolls="">
+            <ol class="numbered">
                 {essential_takeaways()}
                 <li>{t!("Five servers survive two crashes. As 2 + 2 + 1, they survive the loss of any one site.")}</li>
             </ol>
@@ -80,7 +80,7 @@ fn AfterCourse() -> impl IntoView {
                     <span class="note">{t!("Write your own Raft in Go. The command mini-raft-audit checks its messages.")}</span>
                 </li>
             </ul>
-            <p class="files"><button type="button" on:click=move |_| show_course()>{t!("All lessons")}</button></p>
+            <p class="buttons"><button type="button" on:click=move |_| show_course()>{t!("All lessons")}</button></p>
         </div>
     }
 }

@@ -31,7 +31,7 @@ pub(super) fn Subjects() -> impl IntoView {
 #[component]
 fn Items(items: Memo<Vec<UnitView>>, label: &'static str) -> impl IntoView {
     view! {
-        <ol class="lessons" aria-label=label>
+        <ol class="items lessons" aria-label=label>
             {move || items.get().into_iter().map(|item| view! { <Item item/> }).collect_view()}
         </ol>
     }

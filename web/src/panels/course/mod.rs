@@ -38,12 +38,12 @@ pub fn Course() -> impl IntoView {
     request_animation_frame(|| browser::reveal_first(".top, .frame-header"));
     view! {
         <section class="course" id="course" aria-labelledby="course-title">
-            <h2 id="course-title">{t!("Learn Raft, one idea at a time")}</h2>
+            <h2 class="title" id="course-title">{t!("Learn Raft, one idea at a time")}</h2>
             <p class="note">
                 {t!("Watch the servers, predict what they do, and then try it yourself.")} " "
                 <b>{move || view.read().summary.clone()}</b>
             </p>
-            <p class="files">
+            <p class="buttons">
                 <FaqButton attr:title=t!("Short answers, most with a run that shows them.")/>
                 <button type="button" title=t!("Random runs that stop where it gets interesting. There is always another one.") on:click=practice>
                     {t!("button in the list of lessons" => "Practice")}
@@ -58,12 +58,12 @@ pub fn Course() -> impl IntoView {
             <Essentials/>
             <Subjects/>
             <h3>{t!("More practice")}</h3>
-            <p class="files">
+            <p class="buttons">
                 <button type="button" on:click=decide>{move || tr!("Be the server {number}", number = view.read().decision)}</button>
                 <span class="note">{t!("A message arrives, and you decide what to do with it.")}</span>
             </p>
             <h3>{t!("Your progress")}</h3>
-            <p class="files">
+            <p class="buttons">
                 <button type="button" on:click=move |_| dispatcher.send(CourseMsg::Save)>{t!("Save as a file")}</button>
                 <label class="button">
                     {t!("Open a saved one …")}

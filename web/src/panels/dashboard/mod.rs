@@ -67,8 +67,8 @@ fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
                     <Tile name="Without a vote" view of=|view| view.without_vote/>
                 </Show>
                 <Tile name="Unreachable" view of=|view| view.unreachable/>
-                <div class="tile" data-hue=move || hue(view.read().term)>
-                    <dt>{explained("Current term")}</dt>
+                <div class="box tile" data-hue=move || hue(view.read().term)>
+                    <dt class="note">{explained("Current term")}</dt>
                     <dd class="tile-term">{move || view.read().term}</dd>
                 </div>
             </dl>
@@ -77,7 +77,7 @@ fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
             <h2>"Node status"</h2>
             <table class="nodes">
                 <thead>
-                    <tr>
+                    <tr class="note">
                         <th scope="col">"Node"</th>
                         <th scope="col">"State"</th>
                         <th scope="col">{explained("Term")}</th>
@@ -101,8 +101,8 @@ fn Cluster(#[prop(into)] view: Signal<Overview>) -> impl IntoView {
 fn Tile(name: &'static str, view: Signal<Overview>, of: fn(&Overview) -> usize) -> impl IntoView {
     let count = move || of(&view.read());
     view! {
-        <div class="tile" data-zero=move || (count() == 0).to_string()>
-            <dt>{explained(name)}</dt>
+        <div class="box tile" data-zero=move || (count() == 0).to_string()>
+            <dt class="note">{explained(name)}</dt>
             <dd>{count}</dd>
         </div>
     }
@@ -132,7 +132,7 @@ fn Node(row: Signal<NodeRow>) -> impl IntoView {
 fn LastMinute(#[prop(into)] view: Signal<MetricsTable>) -> impl IntoView {
     view! {
         <section>
-            <h2>"Metrics " <small>{move || view.read().window.clone()}</small></h2>
+            <h2>"Metrics " <small class="note">{move || view.read().window.clone()}</small></h2>
             <ul class="metrics">
                 <For each=move || 0..view.read().rows.len() key=|position| *position let:position>
                     <Metric row=Signal::derive(move || {
@@ -152,7 +152,7 @@ fn Metric(row: Signal<MetricRow>) -> impl IntoView {
         <li class="metric">
             <span>{move || row.read().name}</span>
             <b class="metric-value">{move || row.read().value.clone()}</b>
-            <span class="metric-note">{move || row.read().note.clone()}</span>
+            <span class="note metric-note">{move || row.read().note.clone()}</span>
             <svg class="metric-bar" viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden="true">
                 // The braces matter: Leptos would put an element with only literal attributes into an additional group.
                 <rect class="metric-all" width={100} height={4}></rect>

@@ -101,8 +101,8 @@ fn Tools(state: DiagramState, is_large: RwSignal<bool>) -> impl IntoView {
     let span = move || strings::span_in_view(view.read().to_us - view.read().from_us);
     view! {
         <div class="diagram-tools">
-            <button type="button" aria-label="Zoom in" title="Zoom in" on:click=move |_| state.zoom_in()>"+"</button>
-            <button type="button" aria-label="Zoom out" title="Zoom out" on:click=move |_| state.zoom_out()>"−"</button>
+            <button class="square" type="button" aria-label="Zoom in" title="Zoom in" on:click=move |_| state.zoom_in()>"+"</button>
+            <button class="square" type="button" aria-label="Zoom out" title="Zoom out" on:click=move |_| state.zoom_out()>"−"</button>
             <span class="note">{span}</span>
             <button
                 class="link"

@@ -6,11 +6,11 @@ use mini_raft_presenter::msg::{Msg, Selection};
 use mini_raft_presenter::panels::events::figure2::{Chosen, FigureView, Mark, figure_view, mark_label};
 use mini_raft_presenter::shared::{Figure2Rule, NodeId};
 use mini_raft_presenter::text;
-use web_sys::KeyboardEvent;
+use web_sys::{KeyboardEvent, MouseEvent};
 
 use crate::browser;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_run, use_shared};
-use crate::ui::{explained, named, sentence};
+use crate::ui::{Glyph, Icon, explained, named, sentence};
 
 /// The groups of the second column begin with this rule.
 const SECOND_COLUMN: Figure2Rule = Figure2Rule::AnswerRequests;
@@ -43,6 +43,10 @@ pub(super) fn Figure() -> impl IntoView {
         shows_differences.set(false);
         dispatcher.select(Selection::Nothing);
     };
+    let return_to_rules = move |_| {
+        close();
+        browser::reveal_once_drawn(".figure-grid");
+    };
     let toggle_differences = move |_| {
         let was_shown = shows_differences.get_untracked();
         close();
@@ -61,8 +65,8 @@ pub(super) fn Figure() -> impl IntoView {
             wording(chosen.get()?)
         };
         let words = view! {
-            <div class="figure-words">
-                <button class="square" type="button" aria-label="Close" on:click=move |_| close()>"✕"</button>
+            <div class="box figure-words">
+                <button class="square" type="button" aria-label="Close" on:click=return_to_rules><Icon glyph=Glyph::Close/></button>
                 {content}
             </div>
         };
@@ -84,7 +88,7 @@ pub(super) fn Figure() -> impl IntoView {
                     {column(first)}
                     <div class="figure-legend">
                         {legend}
-                        <button type="button" aria-expanded=move || shows_differences.get().to_string() on:click=toggle_differences>
+                        <button class="link" type="button" aria-expanded=move || shows_differences.get().to_string() on:click=toggle_differences>
                             "How this Raft differs"
                         </button>
                     </div>
@@ -101,16 +105,17 @@ pub(super) fn Figure() -> impl IntoView {
 fn group(rules: &[Figure2Rule], view: Memo<FigureView>, shows_differences: RwSignal<bool>) -> AnyView {
     let heading = rules[0].group();
     let rows: Vec<AnyView> = rules.iter().map(|rule| row(*rule, view, shows_differences)).collect();
-    view! { <div role="group" aria-label=heading><b aria-hidden="true">{heading}</b>{rows}</div> }.into_any()
+    view! { <div class="items" role="group" aria-label=heading><b aria-hidden="true">{heading}</b>{rows}</div> }.into_any()
 }
 
 /// A rule with its marks. A click goes to a moment at which it applies.
 fn row(rule: Figure2Rule, view: Memo<FigureView>, shows_differences: RwSignal<bool>) -> AnyView {
     let dispatcher = use_dispatcher();
     let row = deduplicated(move || view.read().rows[rule as usize].clone());
-    let show = move |_| {
+    let show = move |click: MouseEvent| {
         shows_differences.set(false);
         dispatcher.send(Msg::ShowRule(rule));
+        browser::reveal_stage_above(&event_target(&click));
         browser::reveal_once_drawn(".figure-words");
     };
     let label = move || {

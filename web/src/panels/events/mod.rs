@@ -66,8 +66,7 @@ fn Filter(filter: Memo<EventFilter>) -> impl IntoView {
     });
     view! {
         <div class="events-filter">
-            {button(EventsAbout::Story, "Story")}
-            {button(EventsAbout::Figure2(None), "Figure 2")}
+            <div class="tabs">{button(EventsAbout::Story, "Story")}{button(EventsAbout::Figure2(None), "Figure 2")}</div>
             <select aria-label="About" on:change=choose_about>
                 <option value="" disabled hidden prop:selected=move || !filter.read().about.is_list()>"Lists …"</option>
                 {about}
@@ -93,7 +92,7 @@ fn Latest(#[prop(into)] lines: Signal<Vec<EventLine>>) -> impl IntoView {
         <div class="events-lines">
             <p class="note" hidden=move || !lines.read().is_empty()>"Nothing of this kind has happened lately."</p>
             <Show when=move || !lines.read().is_empty()><p class="note">{explained("t2 means term 2.")}</p></Show>
-            <ol class="events-list" reversed="">
+            <ol class="items events-list" reversed="">
                 <For each=move || lines.get() key let:line><Line line/></For>
             </ol>
         </div>

@@ -140,7 +140,7 @@ pub fn Story() -> impl IntoView {
             <Intro/>
             <p class="note" hidden=move || !view.read().has_earlier>"For earlier lines, go back on the timeline."</p>
             <p class="note" hidden=move || !view.read().lines.is_empty()>"There is nothing to tell yet."</p>
-            <ol style=("--time-length", time_length) use:watch_size=on_resize>
+            <ol class="items" style=("--time-length", time_length) use:watch_size=on_resize>
                 <For each=lines key=identity let:line><Line view line on_click/></For>
             </ol>
             <p class="note" hidden=move || !view.read().has_later>"The story goes on."</p>

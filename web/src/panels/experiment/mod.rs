@@ -64,9 +64,9 @@ pub fn Experiment() -> impl IntoView {
     };
     view! {
         <Show when=move || card.read().is_some()>
-            <section class="experiment" class:open=move || is_open.get() class:quiet=is_quiet aria-label=t!("Experiments") tabindex="-1">
+            <section class="box experiment" class:open=move || is_open.get() class:is-quiet=is_quiet aria-label=t!("Experiments") tabindex="-1">
                 <div class="experiment-heading">
-                    <button class="link experiment-count" type="button" aria-expanded=move || is_open.get().to_string() on:click=toggle>
+                    <button class="link unfolds experiment-count" type="button" aria-expanded=move || is_open.get().to_string() on:click=toggle>
                         {move || view.read().heading()}
                     </button>
                     <p class="experiment-dots" aria-hidden="true">{(0..view.read_untracked().done.len()).map(dot).collect_view()}</p>

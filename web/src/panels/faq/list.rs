@@ -60,7 +60,7 @@ pub(super) fn SearchableList() -> impl IntoView {
             />
             <p class="note" role="status">{move || status(found.get().as_deref())}</p>
         </div>
-        <div class="help-scroll faq-list">{results}</div>
+        <div class="dialog-body faq-list">{results}</div>
     }
 }
 
@@ -83,7 +83,7 @@ fn all_questions() -> AnyView {
 
 fn list(hits: Vec<Hit>) -> AnyView {
     let items = hits.into_iter().map(|hit| view! { <li>{item(hit)}</li> });
-    view! { <ul>{items.collect_view()}</ul> }.into_any()
+    view! { <ul class="items">{items.collect_view()}</ul> }.into_any()
 }
 
 /// A button that opens a question, a lesson or a counterexample, or the definition of a term.
@@ -98,7 +98,7 @@ fn item(hit: Hit) -> AnyView {
         }
         Hit::Term(term) => {
             let meaning = sentence(glossary::meaning(term));
-            return view! { <dl class="faq-term" tabindex="-1"><dt>{glossary::name(term)}</dt><dd>{meaning}</dd></dl> }.into_any();
+            return view! { <dl class="box faq-term" tabindex="-1"><dt>{glossary::name(term)}</dt><dd>{meaning}</dd></dl> }.into_any();
         }
     };
     let open = use_open_hit();

@@ -20,7 +20,7 @@ use super::lesson::paragraphs;
 use super::share::link_to_answer_page;
 use crate::browser;
 use crate::state::{Dialog, Refresh, use_dispatcher, use_run, use_shared};
-use crate::ui::{FaqButton, Modal, Show, Slider, SliderScale, sentence};
+use crate::ui::{FaqButton, Glyph, Icon, Modal, Show, Slider, SliderScale, sentence};
 
 #[component]
 pub fn Faq() -> impl IntoView {
@@ -56,8 +56,8 @@ pub fn Answer(entry: &'static Entry) -> impl IntoView {
     view! {
         <section class="faq-answer" aria-labelledby="faq-question">
             <header>
-                <h2 id="faq-question" tabindex="-1">{sentence(translate(&entry.ask))}</h2>
-                <Show when=has_exits><button class="square" type="button" aria-label=t!("Close") on:click=close>"✕"</button></Show>
+                <h2 class="title" id="faq-question" tabindex="-1">{sentence(translate(&entry.ask))}</h2>
+                <Show when=has_exits><button class="square" type="button" aria-label=t!("Close") on:click=close><Icon glyph=Glyph::Close/></button></Show>
             </header>
             {paragraphs(translate(&entry.answer))}
             {entry.link.as_ref().map(link_to_run)}

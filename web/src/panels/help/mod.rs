@@ -26,30 +26,28 @@ fn Contents() -> impl IntoView {
     let is_laboratory = use_shared().parts.get_untracked().has(Part::Laboratory);
     let laboratory_legend = if is_laboratory { LEGEND } else { &[] };
     view! {
-        <div class="help-scroll" tabindex="0" data-scrolls="">
+        <div class="dialog-body" tabindex="0" data-scrolls="">
             <h3>{t!("What you see")}</h3>
             <ul class="help-legend">{BASIC_LEGEND.iter().chain(laboratory_legend).map(legend_item).collect_view()}</ul>
             <p>{ABOUT.get()}</p>
-            <p class="files">
-                <FaqButton/>
-                <span class="note">{t!("Short answers, most with a run that shows them.")}</span>
-            </p>
             {repository().as_deref().map(repository_links)}
-            <Display/>
-            <details class="help-more" open=is_laboratory>
-                <summary>{t!("of the keyboard" => "Keys")}</summary>
-                <p>
-                    <label>
+            <div class="rows">
+                <p class="setting"><span>{t!("Short answers, most with a run that shows them.")}</span><FaqButton/></p>
+                <Display/>
+                <details class="help-more" open=is_laboratory>
+                    <summary>{t!("of the keyboard" => "Keys")}</summary>
+                    <label class="setting">
+                        <span class="note">
+                            {t!("Single letters, digits and signs are shortcuts. Switch them off if you control your computer by \
+                             voice. Space, the arrows, Page Up and Down, Esc and the shortcuts with Ctrl stay.")}
+                        </span>
                         <input type="checkbox" bind:checked=use_preferences().letters/>
-                        " "
-                        {t!("Single letters, digits and signs are shortcuts. Switch them off if you control your computer by \
-                         voice. Space, the arrows, Page Up and Down, Esc and the shortcuts with Ctrl stay.")}
                     </label>
-                </p>
-                <table class="help-keys">
-                    <tbody>{KEYS.iter().map(|(keys, does)| view! { <Row keys does=does.get()/> }).collect_view()}</tbody>
-                </table>
-            </details>
+                    <table class="help-keys">
+                        <tbody>{KEYS.iter().map(|(keys, does)| view! { <Row keys does=does.get()/> }).collect_view()}</tbody>
+                    </table>
+                </details>
+            </div>
         </div>
     }
 }
@@ -94,7 +92,7 @@ fn Display() -> impl IntoView {
     let prefs = use_preferences();
     let choice = move |theme: ColourTheme| {
         view! {
-            <label>
+            <label class="tick">
                 <input
                     type="radio"
                     name="theme"
@@ -106,17 +104,18 @@ fn Display() -> impl IntoView {
         }
     };
     view! {
-        <div class="help-display">
-            <div role="radiogroup" aria-label=t!("Colours")><span>{t!("Colours:")}</span>{ColourTheme::ALL.map(choice)}</div>
-            <label>
-                <input
-                    type="checkbox"
-                    prop:checked=move || shared.screen.get().is_on_projector
-                    on:change=move |_| dispatcher.send(Msg::ToggleProjector)
-                />
-                {t!("Large, for a lecture hall")}
-            </label>
+        <div class="setting" role="radiogroup" aria-label=t!("Colours")>
+            <span>{t!("Colours")}</span>
+            <div class="help-colours">{ColourTheme::ALL.map(choice)}</div>
         </div>
+        <label class="setting">
+            <span>{t!("Large, for a lecture hall")}</span>
+            <input
+                type="checkbox"
+                prop:checked=move || shared.screen.get().is_on_projector
+                on:change=move |_| dispatcher.send(Msg::ToggleProjector)
+            />
+        </label>
     }
 }
 

@@ -79,7 +79,7 @@ fn FieldButton(field: NodeField, children: Children) -> impl IntoView {
     let dispatcher = use_dispatcher();
     let follow = move |_| dispatcher.send(SelectionMsg::Follow(Follow::Field(field)));
     view! {
-        <button class="ask" type="button" title="Why? See the event that last changed it" on:click=follow>
+        <button class="link ask" type="button" title="Why? See the event that last changed it" on:click=follow>
             {children()}
         </button>
     }

@@ -34,12 +34,12 @@ pub(super) fn forecast_box(forecast: Forecast) -> AnyView {
         Forecast::Checks(checks) => {
             let title = sentence(&checks.title);
             let outcome = sentence(&checks.outcome);
-            view! { <div class="forecast"><h2>{title}</h2>{checked_lines(checks)}<p id="message-outcome">{outcome}</p></div> }
+            view! { <div class="box forecast"><h2>{title}</h2>{checked_lines(checks)}<p id="message-outcome">{outcome}</p></div> }
                 .into_any()
         }
     }
 }
 
 fn paragraph(words: String) -> AnyView {
-    view! { <p class="forecast" id="message-outcome">{sentence(words)}</p> }.into_any()
+    view! { <p class="box forecast" id="message-outcome">{sentence(words)}</p> }.into_any()
 }

@@ -20,8 +20,8 @@ pub use self::message::SelectedMessage;
 use self::message::forecast_box;
 use crate::state::{Refresh, deduplicated, use_dispatcher, use_inspect, use_run, use_shared};
 use crate::ui::{
-    For, LinkSliders, Show, TermIds, explained, explained_except, glossary_tooltip, named, scroll_into_view,
-    sentence, terms_of,
+    For, Glyph, Icon, LinkSliders, Show, TermIds, explained, explained_except, glossary_tooltip, named,
+    scroll_into_view, sentence, terms_of,
 };
 
 #[component]
@@ -70,7 +70,7 @@ fn Selected(#[prop(into)] view: Signal<InspectorView>) -> impl IntoView {
             <Questions view known=main_terms is_what_if=true/>
             <Sections view class="other-fields" of=|view| &view.sections/>
             <Show when=move || !view.read().related.is_empty()><Related view/></Show>
-            <button class="close" type="button" aria-label=t!("Close") on:click=move |_| dispatcher.select(Selection::Nothing)>"×"</button>
+            <button class="square close" type="button" aria-label=t!("Close") on:click=move |_| dispatcher.select(Selection::Nothing)><Icon glyph=Glyph::Close/></button>
         </div>
     }
 }
@@ -118,7 +118,7 @@ fn MainQuestion(why: Signal<Why>, heading_terms: Memo<TermIds>) -> impl IntoView
     let question = Memo::new(move |_| why.read().question.clone());
     let known = Memo::new(move |_| terms_of(&heading_terms.read(), &question.read()));
     view! {
-        <div class="why">
+        <div class="box why">
             <b>{move || explained_except(&heading_terms.read(), &question.read())}</b>
             <Explanation why known/>
         </div>

@@ -32,7 +32,7 @@ use crate::ui::{Glyph, Icon, Show, explained, sentence, tool_face};
 const MAIN_BUTTON: &str = ".lesson-next";
 
 /// Gives the parts of the card their view. While a lesson is open, the page's address is the link to its step.
-pub fn provide_lesson() {
+pub fn provide_lesson() -> Memo<LessonView> {
     let view = use_run().view(Refresh::Event, lesson_view);
     let shown = Memo::new(move |_| view.get().unwrap_or_default());
     let link = Memo::new(move |_| shown.read().link.clone());
@@ -44,6 +44,19 @@ pub fn provide_lesson() {
         link
     });
     provide_context(shown);
+    shown
+}
+
+/// Returns whether the card shows a task that is done, or the end of a complete course.
+pub fn use_is_solved() -> Signal<bool> {
+    let view = use_view();
+    let shared = use_shared();
+    let is_complete = use_run()
+        .view(Refresh::Event, |session| achievement_view(session).is_some_and(|view| view.is_complete));
+    Signal::derive(move || {
+        let is_done = is_task(view) && view.read().state.state == Some(TaskState::Done);
+        shared.is_led_by(Leads::Lesson) && (is_done || is_complete.get())
+    })
 }
 
 fn use_view() -> Memo<LessonView> {
@@ -70,9 +83,9 @@ pub fn Lesson() -> impl IntoView {
     let say = Memo::new(move |_| view.read().say.clone());
     let answer = Memo::new(move |_| view.read().answer.clone());
     view! {
-        <section class="card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure.map(QuestionFigure::name)>
+        <section class="box card lesson" aria-labelledby="lesson-title" data-page=move || view.read().kind data-figure=move || view.read().figure.map(QuestionFigure::name)>
             <header>
-                <button class="lesson-place link" type="button" title=t!("All lessons") on:click=move |_| show_course()>
+                <button class="link unfolds lesson-place" type="button" title=t!("All lessons") on:click=move |_| show_course()>
                     {move || view.read().step_label.clone()}
                 </button>
                 <h2 id="lesson-title">{move || view.read().title.clone()}</h2>
@@ -181,7 +194,7 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
                 {move || line("lesson-rule", rule.get())}
                 {move || achievement.get().map(|achievement| view! { <Achievement achievement/> })}
                 <div class="lesson-help">
-                    {move || line("lesson-hint", hint.get())}
+                    {move || line("box raised lesson-hint", hint.get())}
                     <div class="lesson-status" data-state=move || state.read().state.map_or("", TaskState::name)>
                         <div>{next_goal}{judgement}</div>
                         <Show when=move || is_task(view)><StartOver class="link">{t!("Start over")}</StartOver><ShowMe view/></Show>

@@ -2,6 +2,7 @@
 
 mod cells;
 mod controls;
+mod data_column;
 mod legend;
 mod row;
 mod side_column;
@@ -21,14 +22,17 @@ use mini_raft_presenter::panels::logs::removal_line::RemovalLine;
 use mini_raft_presenter::panels::logs::stretches::{LogsVersion, stretches};
 use mini_raft_presenter::panels::logs::subject::are_logs_given;
 use mini_raft_presenter::panels::logs::view::LogView;
+use mini_raft_presenter::panels::state_machines::table::{DataTable, Room, data_table};
 use mini_raft_presenter::session::{Feature, PageSession, Tempo};
 use mini_raft_presenter::t;
 
 use self::controls::Controls;
+use self::data_column::DataHeading;
 use self::legend::{Legend, ProofLegend};
 use self::row::Row;
 pub use self::row::equality_sign;
 use self::side_column::side_titles;
+use super::state_machines::MoreKeys;
 use crate::state::{Refresh, deduplicated, effect, use_run, use_shared};
 use crate::ui::{Entry, For, Show, Term, sentence, watch_size};
 
@@ -53,8 +57,9 @@ pub fn Logs() -> impl IntoView {
         let parts = shared.parts.get();
         let teaches_indexes = parts.has(Part::Indexes) && !parts.has(Part::Laboratory);
         let is_about_terms = teaches_indexes || shared.are_logs_the_subject.get() || are_logs_given(session);
+        let data_px = if shared.has_data_column() { shared.data_column_px.get() } else { 0.0 };
         let options = PictureOptions {
-            width_px: width_px.get(),
+            width_px: (width_px.get() - data_px).max(0.0),
             row_size: row_size.get(),
             parts,
             is_about_terms,
@@ -107,11 +112,19 @@ fn Picture(
     let first_recent = deduplicated(move || view.read().built.0);
     let nodes = deduplicated(move || view.read().rows.iter().map(|row| row.node).collect::<Vec<_>>());
     let tempo = use_run().steady_view(PageSession::tempo);
+    let data = use_run().view(Refresh::Event, move |session| {
+        if shared.has_data_column() { data_table(session, Room::ONE_KEY) } else { DataTable::default() }
+    });
+    let data = deduplicated(move || data.get());
+    let has_more_keys =
+        move || shared.has_data_column() && (data.read().has_more_keys || shared.is_data_expanded.get());
     let shows = move |part| move || shared.shows(part).to_string();
     view! {
         <div
             class="logs"
             class:has-slots=has_slots
+            class:has-data=move || shared.has(Feature::DataInRows)
+            class:has-more-keys=has_more_keys
             class:playing=move || tempo.get() != Tempo::Still
             class:one-line=move || has_slots() && row_size.get().has_one_line()
             class:has-removal=move || removal.read().is_some()
@@ -168,14 +181,16 @@ fn Picture(
                         {move || fit.read().columns.iter().copied().map(heading).collect_view()}
                         {move || fit.read().slots.iter().map(|slot| view! { <span aria-hidden="true">{slot.heading()}</span> }).collect_view()}
                         {move || side_titles(&beside.read())}
+                        <Show when=move || shared.has(Feature::DataInRows)><DataHeading data/></Show>
                     </div>
-                    <For each=move || nodes.get() key=|node| *node let:node><Row view beside fit message first_recent node controls/></For>
+                    <For each=move || nodes.get() key=|node| *node let:node><Row view beside data fit message first_recent node controls/></For>
                     // Screen readers get a removal from the news, and from the row of each log.
                     <div class="log-removal" aria-hidden="true" hidden=move || !has_slots()>
                         {move || removal.get().map(|line| removal_line(line, &fit.read()))}
                     </div>
                 </div>
             </div>
+            <Show when=has_more_keys><MoreKeys class="link more-keys"/></Show>
             <Show when=move || focus.read().opened.is_some() && fit.read().is_folded>
                 <button class="link fold-again" type="button" on:click=move |_| controls.close()>{t!("Fold again")}</button>
             </Show>
@@ -199,7 +214,7 @@ fn removal_line(line: RemovalLine, fit: &Fit) -> AnyView {
     };
     let entries = line.entries.into_iter().map(|removed| {
         let columns = fit.place(*removed.indexes.start(), *removed.indexes.end()).columns;
-        view! { <span style:grid-column=columns><Entry view=removed.entry/></span> }
+        view! { <span style:grid-column=columns><Entry view=fit.sole_key.shorten(removed.entry)/></span> }
     });
     view! {
         <p style:grid-column-end=words_end>{sentence(line.words)}</p>

@@ -15,21 +15,28 @@ use mini_raft_presenter::panels::logs::notes::{Compared, LogNote};
 use mini_raft_presenter::panels::logs::role::{is_latest_leader, role_word, without_vote};
 use mini_raft_presenter::panels::logs::side_column::SideColumn;
 use mini_raft_presenter::panels::logs::view::LogView;
+use mini_raft_presenter::panels::state_machines::table::DataTable;
 use mini_raft_presenter::session::Feature;
 use mini_raft_presenter::tr;
 
 use super::cells::{Cells, RemovedEntries};
 use super::controls::Controls;
+use super::data_column::RowValue;
 use super::side_column::side_cells;
 use crate::panels::by_hand::log_targets;
 use crate::state::{deduplicated, use_shared};
 use crate::ui::{Entry, For, Show, node_name, sentence};
+
+/// An empty cell, and how many of them may follow a log. The style sheet shows those that fit.
+const SLOT: &str = r#"<i class="slot"></i>"#;
+const SPARE_SLOTS_MAX: usize = 12;
 
 /// One row of the grid: a server's name and role, its snapshot and entries, the leader's indexes for it, and its vote.
 #[component]
 pub(super) fn Row(
     view: Signal<LogView>,
     beside: Signal<Vec<SideColumn>>,
+    data: Signal<DataTable>,
     node: u32,
     fit: Signal<Fit>,
     message: Signal<MessageMarks>,
@@ -42,12 +49,14 @@ pub(super) fn Row(
     let emphasis = deduplicated(move || Emphasis::of(&view.read(), node));
     let last_safe_index = Memo::new(move |_| shared.what_if.read().safe.get(node as usize).copied());
     let changes = deduplicated(move || view.read().changes.get(node as usize).cloned().unwrap_or_default());
+    let sole_key = Memo::new(move |_| fit.read().sole_key.clone());
     let cells = Memo::new(move |_| {
         let mut cells = cell_views(&row.read(), last_safe_index.get(), emphasis.read().selected);
         let note = note.read();
         let changes = changes.read();
         for cell in &mut cells {
             note.mark(cell);
+            cell.picture.is_value_only = !cell.is_selected && sole_key.read().is_set_by(&cell.picture.label);
             cell.picture.change = changes.at(cell.entry.index);
         }
         cells
@@ -76,10 +85,12 @@ pub(super) fn Row(
         fit.column_at(index).filter(|column| !column.is_fold).map(|_| fit.line_before(index))
     };
     let line_after = move || fit.read().line_after(row.read().last).to_string();
-    let empty_lines =
-        Memo::new(
-            move |_| if shared.has(Feature::Slots) { fit.read().empty_lines(row.read().last) } else { 0..0 },
-        );
+    // In a message log, a missing entry is unknown.
+    let has_slots = move || !shared.has(Feature::Findings);
+    let slot_lines =
+        Memo::new(move |_| if has_slots() { fit.read().slot_lines(&row.read()) } else { Vec::new() });
+    let is_end_free = Memo::new(move |_| beside.read().is_empty() && view.read().marks.is_empty());
+    let has_spare_slots = move || has_slots() && !fit.read().is_folded && is_end_free.get();
     // The entries that replace removed ones, that led to the selected event, or that the selected message is about.
     let frames = move || {
         let causes = shared.causes.read();
@@ -126,15 +137,19 @@ pub(super) fn Row(
             </span>
             <Cells first_recent row cells fit controls/>
             <RemovedEntries changes fit/>
-            <For each=move || empty_lines.get() key=|line| *line let:line>
-                <i class="slot" role="presentation" style:grid-column=line.to_string()></i>
+            <For each=move || slot_lines.get() key=|line| *line let:line>
+                <i class="slot" role="presentation" style:grid-column=format!("{line} / span 1")></i>
             </For>
+            <Show when=has_spare_slots>
+                <i class="spare" role="presentation" inner_html=SLOT.repeat(SPARE_SLOTS_MAX)></i>
+            </Show>
             {move || shared.has(Feature::Moves).then(|| log_targets(node, column))}
             <i class="log-earlier" style=("--end", line_after) aria-hidden="true" hidden=move || row.read().last == 0></i>
             {frames}
             {mark("match", node, move || match_bar(progress.get()?, &fit.read()))}
             {mark("next", node, move || next_arrow(progress.get()?, &fit.read()))}
             {move || side_cells(&beside.read(), node)}
+            <Show when=move || shared.has_data_column()><RowValue data node/></Show>
             {move || spoken(note.get())}
             {move || below(note.get(), fit)}
         </div>

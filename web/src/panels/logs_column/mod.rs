@@ -45,13 +45,11 @@ pub fn LogsColumn() -> impl IntoView {
             </div>
             <Show when=move || shared.has(Feature::Introduction)><Experiment/></Show>
             <Show when=has_english_logs fallback=Logs><InEnglish><Logs/></InEnglish></Show>
+            <Show when=move || shared.has(Feature::Introduction) && shared.has(Feature::Slots)>
+                <p class="note paper-words">{explained(t!("Vote requests are RequestVote, and copies are AppendEntries."))}</p>
+            </Show>
             <Detail/>
             <Show when=move || shared.has(Feature::DataBelowLogs)><ServerData/></Show>
-            <Show when=move || shared.has(Feature::Introduction) && shared.has_data_table.get()>
-                <p class="paper-words">
-                    {explained(t!("Vote requests are RequestVote, copies are AppendEntries, and Data is the state machine."))}
-                </p>
-            </Show>
         </section>
     }
 }
@@ -101,7 +99,7 @@ fn Headline() -> impl IntoView {
     let is_for_newcomer = move || shared.has(Feature::LearnButton);
     let other_run = move || {
         view! {
-            <h2>{name}</h2>
+            <h2 class="title">{name}</h2>
             <p class="other-run">
                 <button class="link" type="button" on:click=go_back>{t!("Back to the first example")}</button>
                 <AddServerButton/>
@@ -113,7 +111,7 @@ fn Headline() -> impl IntoView {
     view! {
         <header class="headline" class:about-raft=is_about_raft>
             <Show when=is_about_raft fallback=other_run>
-                <h2>{t!("Raft keeps five servers in agreement.")}</h2>
+                <h2 class="title">{t!("Raft keeps five servers in agreement.")}</h2>
                 <p class="about" hidden=move || !is_for_newcomer()>{t!("It is the consensus algorithm inside etcd, Consul and CockroachDB.")}</p>
             </Show>
             <Show when=is_for_newcomer><LearnButton/></Show>

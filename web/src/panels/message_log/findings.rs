@@ -71,8 +71,9 @@ fn FindingItem(position: usize, finding: Finding) -> impl IntoView {
         (times > 1).then(|| view! { <p class="note">{count(times)} " lines break this rule."</p> });
     view! {
         <article class="finding" data-rule=rule>
-            <h3>
+            <h3 class="items">
                 <button
+                    class="box"
                     type="button"
                     aria-expanded=move || is_open.get().to_string()
                     on:click=move |_| dispatcher.send(MessageLogMsg::ShowFinding(position))
@@ -83,7 +84,7 @@ fn FindingItem(position: usize, finding: Finding) -> impl IntoView {
             </h3>
             <div hidden=move || !is_open.get()>
                 <p>{explained(statement)} " " <span class="note">"(" {section} ")"</span></p>
-                <ol aria-label="Proof">{evidence.into_iter().map(proof_step).collect_view()}</ol>
+                <ol class="items" aria-label="Proof">{evidence.into_iter().map(proof_step).collect_view()}</ol>
                 <p><b>"Usual cause: "</b> {sentence(cause)}</p>
                 {repeats_note}
                 // In another tab, so that the log stays on the screen.
@@ -103,7 +104,7 @@ fn proof_step(evidence: Evidence) -> impl IntoView {
 #[component]
 fn HintItem(hint: Hint) -> impl IntoView {
     view! {
-        <li>
+        <li class="items">
             <LineButton line=hint.line text=hint.text/>
             <p><b>"Usual cause: "</b> {sentence(hint.cause)}</p>
         </li>
@@ -117,7 +118,7 @@ fn LineButton(line: u64, text: String) -> impl IntoView {
     let is_shown = use_run().view(Refresh::Text, move |session| session.shown_line() == Some(line));
     view! {
         <button
-            class="line-button"
+            class="box line-button"
             type="button"
             aria-current=move || is_shown.get().then_some("true")
             on:click=move |_| dispatcher.send(MessageLogMsg::GoToLine(line))

@@ -28,24 +28,14 @@ pub fn Network() -> impl IntoView {
             <Show when=is_simulated><Settings/></Show>
             <section class="sliders">
                 <h2>"All links, from now on"</h2>
-                <Show when=is_simulated>
-                    <div class="sliders">
-                        <LinkSliders link=None values=Signal::derive(move || view.read().links)/>
-                    </div>
-                </Show>
+                <Show when=is_simulated><LinkSliders link=None values=Signal::derive(move || view.read().links)/></Show>
                 <p class="note">{move || if has_unknown_cuts.get() { UNKNOWN_CUTS.to_owned() } else { exceptions(&view.read()) }}</p>
                 <p class="note" hidden=is_simulated>
                     {explained("The latencies, losses and timers of real nodes are not known here, and cannot be set.")}
                 </p>
+                <p class="note">"To " <Term id="partition"/> " the network, draw a line across the stage. A right click or a tap selects a link, and a tap also cuts it."</p>
+                <Show when=move || source.get() != RunSource::Recording><AddNode next=Signal::derive(move || view.read().nodes)/></Show>
             </section>
-            <Show when=move || source.get() != RunSource::Recording>
-                <section><AddNode next=Signal::derive(move || view.read().nodes)/></section>
-            </Show>
-            <p class="note">
-                "To " <Term id="partition"/> " the network, draw a line across the stage or around some nodes. To isolate one node, \
-                 select it and choose “Isolate”. To change one link, select it with a right click or the Menu key: the inspector shows its \
-                 settings. A tap selects a link too, and also cuts or heals it."
-            </p>
         </div>
     }
 }

@@ -7,7 +7,7 @@ use mini_raft_presenter::t;
 
 use crate::browser;
 use crate::state::{Refresh, use_dispatcher, use_run};
-use crate::ui::{named, sentence};
+use crate::ui::{Glyph, Icon, named, sentence};
 
 /// Shows the current notice with a button that closes it. Shows nothing if there is no notice.
 #[component]
@@ -51,7 +51,7 @@ fn Card(view: NoticeView) -> impl IntoView {
     request_animation_frame(move || browser::reveal_first(urgent));
     let is_progress = use_run().view(Refresh::Event, |session| session.player.notices.shows_progress());
     view! {
-        <div class="notice" data-tone=view.tone.name()>
+        <div class="box raised notice" data-tone=view.tone.name()>
             <div>
                 <p lang=title_language><b>{sentence(view.title)}</b></p>
                 {(!lines.is_empty()).then(|| view! { <ul>{lines}</ul> })}
@@ -64,7 +64,7 @@ fn Card(view: NoticeView) -> impl IntoView {
                 aria-label=t!("Dismiss")
                 on:click=move |_| dispatcher.send(Msg::DismissNotice)
             >
-                "✕"
+                <Icon glyph=Glyph::Close/>
             </button>
         </div>
     }

@@ -59,9 +59,9 @@ fn Futures(#[prop(into)] view: Signal<OddsView>) -> impl IntoView {
         charts.into_iter().map(|chart| view! { <Chart chart/> }).collect_view()
     };
     view! {
-        <div class="help-scroll" tabindex="0" data-scrolls="" data-odds="" data-count=count>
+        <div class="dialog-body" tabindex="0" data-scrolls="" data-odds="" data-count=count>
             <p>{move || explained(&view.read().about)}</p>
-            <p class="odds-progress">
+            <p class="buttons odds-progress">
                 <progress aria-label="Futures looked at" max=FUTURES value=count></progress>
                 <span>{move || strings::progress(count())}</span>
                 <button type="button" on:click=toggle>
@@ -84,7 +84,7 @@ fn Chart(chart: ChartView) -> impl IntoView {
     // the middle and the greatest value.
     let drawing = (!bars.is_empty()).then(|| {
         view! {
-            <div class="odds-drawing">
+            <div class="note odds-drawing">
                 <svg viewBox=format!("0 0 {WIDTH:.0} {HEIGHT:.0}") preserveAspectRatio="none" aria-hidden="true">
                     {bars.into_iter().map(|bar| view! { <Bar bar/> }).collect_view()}
                 </svg>
@@ -98,7 +98,7 @@ fn Chart(chart: ChartView) -> impl IntoView {
     };
     let picks = (!picks.is_empty()).then(|| {
         view! {
-            <p class="odds-picks">
+            <p class="buttons odds-picks">
                 <span class="note">"See it happen, as a branch:"</span>
                 {picks.into_iter().map(pick).collect_view()}
             </p>

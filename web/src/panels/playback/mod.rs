@@ -198,6 +198,7 @@ fn Speed() -> impl IntoView {
                 aria-label=t!("Speed")
                 aria-valuetext=words
                 title=t!("Simulated time in real time")
+                style=("--filled", move || format!("{}%", 100 * step.get() / SLIDER_STEPS))
                 prop:value=move || step.get().to_string()
                 on:input=change
             />

@@ -25,9 +25,9 @@ fn Contents() -> impl IntoView {
     let count = move || ticked.read().len();
     let search = move |_| open(&ticked.read_untracked());
     view! {
-        <div class="help-scroll" tabindex="0" data-scrolls="">
+        <div class="dialog-body" tabindex="0" data-scrolls="">
             <p>{move || if has_lecture_controls() { t!("Choose a rule, and your lecture goes on without it. “Example” shows another run that goes wrong without it.") } else { t!("Take a rule of Raft away, and see a small run that goes wrong without it.") }}</p>
-            <p class="files">
+            <p class="buttons">
                 <button type="button" disabled=move || count() < 2 on:click=search>
                     {move || if count() < 2 { tr!("Leave out several") } else { tr!("Leave out these {count}", count = count()) }}
                 </button>
@@ -45,7 +45,7 @@ fn Group(group: RuleGroupView, ticked: RwSignal<Vec<&'static str>>) -> impl Into
     view! {
         <section>
             <h3>{explained(title)}</h3>
-            <ul class="rules" aria-label=title>
+            <ul class="items rules" aria-label=title>
                 {items.into_iter().map(|item| view! { <Item item ticked/> }).collect_view()}
             </ul>
         </section>
@@ -85,7 +85,7 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
             <input type="checkbox" aria-label=tr!("Leave out, with others: {rule}", rule = about) on:change=tick/>
             <button type="button" data-rule=name on:click=choose>
                 <b>{question}</b>
-                <small>{section}</small>
+                <small class="note">{section}</small>
                 <span class="note">{about}</span>
                 <Show when=is_left_out><b class="left-out">{t!("Left out now. Click to put it back.")}</b></Show>
             </button>

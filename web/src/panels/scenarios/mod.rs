@@ -43,28 +43,23 @@ pub fn Scenarios() -> impl IntoView {
 #[component]
 fn Contents() -> impl IntoView {
     view! {
-        <div class="help-scroll" tabindex="0" data-scrolls="">
-            <p class="files">
-                <label class="button">
-                    "Open a file …"
-                    <input
-                        class="for-screen-readers"
-                        type="file"
-                        accept=".json,.jsonl,application/json"
-                        data-opens=""
-                    />
-                </label>
-                <span class="note">"or drop one anywhere on the page"</span>
-            </p>
-            <p class="files">
-                <TypeLogsButton/>
-                <span class="note">"Begin with the logs of a question, such as S1: 3 3 4."</span>
-            </p>
-            <WatchLive/>
-            <OwnRaft/>
+        <div class="dialog-body" tabindex="0" data-scrolls="">
             <Library/>
-            <OnceCaughtUp><Script/></OnceCaughtUp>
+            <div class="rows">
+                <OwnRaft/>
+                <WatchLive/>
+                <OnceCaughtUp><Script/></OnceCaughtUp>
+            </div>
         </div>
+        <footer class="buttons" role="none">
+            <label class="button">
+                "Open a file …"
+                // iOS would grey out a file whose ending it does not know, so there is no `accept`.
+                <input class="for-screen-readers" type="file" data-opens=""/>
+            </label>
+            <span class="note">"or drop one anywhere on the page"</span>
+            <TypeLogsButton attr:title="Begin with the logs of a question, such as S1: 3 3 4."/>
+        </footer>
     }
 }
 
@@ -74,12 +69,12 @@ fn OwnRaft() -> impl IntoView {
     let dispatcher = use_dispatcher();
     let open = move |_| dispatcher.send(Msg::OpenLink(format!("#messages={EXAMPLE_LOG}")));
     view! {
-        <p class="files">
-            <button type="button" on:click=open>{text::message_log::EXAMPLE}</button>
-            <span class="note">
-                "Are you writing a Raft? " <span translate="no">"mini-raft audit"</span>
-                " records its messages, and this page shows which rule they break."
+        <p class="setting">
+            <span>
+                "Are you writing a Raft? "
+                <small><span translate="no">"mini-raft audit"</span> " records its messages, and this page shows which rule they break."</small>
             </span>
+            <button type="button" on:click=open>{text::message_log::EXAMPLE}</button>
         </p>
     }
 }
@@ -97,10 +92,14 @@ fn WatchLive() -> impl IntoView {
         }
     };
     view! {
-        <p class="files">
-            <label>
+        <div class="setting">
+            <label for="node-address">
                 "Address of a node "
+                <small>"Each node serves this page, and accepts only its own copy. So the node's copy opens."</small>
+            </label>
+            <p class="watch-live">
                 <input
+                    id="node-address"
                     type="text"
                     inputmode="url"
                     autocapitalize="off"
@@ -108,12 +107,9 @@ fn WatchLive() -> impl IntoView {
                     bind:value=address
                     on:keydown=go
                 />
-            </label>
-            <a class="button" node_ref=link href=move || link_to(&address.read())>"Watch a real cluster"</a>
-            <span class="note">
-                "Each node serves this page, and accepts only its own copy. So the node's copy opens."
-            </span>
-        </p>
+                <a class="button" node_ref=link href=move || link_to(&address.read())>"Watch a real cluster"</a>
+            </p>
+        </div>
     }
 }
 
@@ -144,8 +140,8 @@ fn Group(group: ScenarioGroupView) -> impl IntoView {
     let ScenarioGroupView { question, level, cards } = group;
     view! {
         <li>
-            <h3>{explained(question)} " " {(!level.is_empty()).then(|| view! { <small>{level}</small> })}</h3>
-            <ul class="cards" aria-label=question>{cards.into_iter().map(|card| view! { <Card card/> }).collect_view()}</ul>
+            <h3>{explained(question)} " " {(!level.is_empty()).then(|| view! { <small class="note">{level}</small> })}</h3>
+            <ul class="items cards" aria-label=question>{cards.into_iter().map(|card| view! { <Card card/> }).collect_view()}</ul>
         </li>
     }
 }
@@ -159,6 +155,7 @@ fn Card(card: ScenarioCardView) -> impl IntoView {
     view! {
         <li>
             <button
+                class="box"
                 type="button"
                 aria-current=card.is_chosen.then_some("true")
                 on:click=move |_| dispatcher.send(LibraryMsg::Load(position))
@@ -203,6 +200,7 @@ fn Script() -> impl IntoView {
                 "All settings of the run, and all steps. Change the script, and run it from the start."
             </p>
             <textarea
+                class="code"
                 id="script"
                 translate="no"
                 rows="16"
@@ -214,11 +212,11 @@ fn Script() -> impl IntoView {
                 prop:value=move || script.get()
             ></textarea>
             <div id="script-faults" role="alert">
-                <ul class="faults">
+                <ul class="code error faults">
                     {move || field_errors.get().into_iter().map(|field_error| view! { <li>{sentence(field_error)}</li> }).collect_view()}
                 </ul>
             </div>
-            <p class="files">
+            <p class="buttons">
                 <button class="primary" type="button" on:click=play>"Run this script"</button>
             </p>
             <p class="note">

@@ -1,4 +1,4 @@
-//! The settings for a new run: a form with the allowed values and the errors beside each field.
+//! The settings for a new run: a form with the error of each field below it.
 
 #[cfg(test)]
 mod tests;
@@ -10,7 +10,7 @@ use mini_raft_presenter::t;
 use mini_raft_presenter::text::plural;
 use mini_raft_presenter::text::rules::{self, RuleText};
 use mini_raft_presenter::text::settings::{
-    COMMON_SETTINGS, ELECTION_TIMEOUT_MAX_POSITION, ELECTION_TIMEOUT_MIN_POSITION, SETTINGS,
+    COMMON_SETTINGS, ELECTION_TIMEOUT_MAX_POSITION, ELECTION_TIMEOUT_MIN_POSITION, SETTINGS, Setting,
 };
 use web_sys::SubmitEvent;
 
@@ -29,9 +29,8 @@ pub fn Settings() -> impl IntoView {
 fn SettingsForm(#[prop(into)] view: Signal<SettingsView>) -> impl IntoView {
     let typed = typed_settings(view);
     let field = move |position: usize| {
-        let setting = &SETTINGS[position];
         let field_error = Signal::derive(move || error_of_field(view, position));
-        view! { <Field name=setting.name limits=setting.limits position typed field_error/> }
+        view! { <Field name=SETTINGS[position].name position typed field_error/> }
     };
     let common = (0..COMMON_SETTINGS).map(field).collect_view();
     let rare = (COMMON_SETTINGS..SETTINGS.len()).map(field).collect_view();
@@ -61,14 +60,14 @@ pub fn TimerSettings() -> impl IntoView {
     effect(move || dispatcher.send(Msg::TypeTimers(typed.get())));
     let field = move |position: usize, name: &'static str| {
         let field_error = Signal::derive(move || view.read().timeout_error(position));
-        view! { <Field name limits="ms" position typed field_error/> }
+        view! { <Field name position typed field_error/> }
     };
     let shortest = field(ELECTION_TIMEOUT_MIN_POSITION, t!("Election timeout, from"));
     let longest = field(ELECTION_TIMEOUT_MAX_POSITION, t!("upper end of a range" => "… to"));
     let title = t!("The length of the timers");
     let submit = t!("Use this timeout");
     view! {
-        <div class="timer-settings highlighted">
+        <div class="box timer-settings">
             <Form title submit view typed>{shortest}{longest}</Form>
         </div>
     }
@@ -168,19 +167,17 @@ fn RuleCheckbox(rule: RuleText, typed: RwSignal<TypedSettings>) -> impl IntoView
         });
     };
     view! {
-        <label title=section>
-            <input type="checkbox" autocomplete="off" prop:checked=move || is_kept() && !is_off() disabled=move || is_kept() && is_off() on:change=change/>
+        <label class="setting" title=section>
             <span>{about} " " <small>{move || missing.get().map(|switch| format!("Off without {switch}."))}</small></span>
+            <input type="checkbox" autocomplete="off" prop:checked=move || is_kept() && !is_off() disabled=move || is_kept() && is_off() on:change=change/>
         </label>
     }
 }
 
-/// The field of one setting. The label contains the allowed values and the error, so that screen readers read them with
-/// the name.
+/// The row of one setting. The label contains the unit and the error, so that screen readers read them with the name.
 #[component]
 fn Field(
     name: &'static str,
-    limits: &'static str,
     /// The position of the setting in `SETTINGS`.
     position: usize,
     typed: RwSignal<TypedSettings>,
@@ -189,7 +186,8 @@ fn Field(
     let value = Memo::new(move |_| typed.read().values.get(position).cloned().unwrap_or_default());
     let set = move |value: String| typed.update(|typed| typed.values[position] = value);
     let is_invalid = move || (!field_error.read().is_empty()).then_some("true");
-    let input = if SETTINGS[position].is_switch {
+    let Setting { unit, note, is_switch, .. } = SETTINGS[position];
+    let input = if is_switch {
         view! {
             <input
                 type="checkbox"
@@ -202,23 +200,25 @@ fn Field(
         .into_any()
     } else {
         view! {
-            <input
-                type="text"
-                inputmode="decimal"
-                autocomplete="off"
-                aria-invalid=is_invalid
-                prop:value=move || value.get()
-                on:input=move |event| set(event_target_value(&event))
-            />
+            <span class="field">
+                <input
+                    type="text"
+                    inputmode="decimal"
+                    autocomplete="off"
+                    aria-invalid=is_invalid
+                    prop:value=move || value.get()
+                    on:input=move |event| set(event_target_value(&event))
+                />
+                <span hidden=unit.is_empty()>{unit}</span>
+            </span>
         }
         .into_any()
     };
     view! {
-        <label>
-            <span>{explained(name)}</span>
+        <label class="setting">
+            <span>{explained(name)} " " <small>{explained(note)}</small></span>
             {input}
-            <small>{explained(limits)}</small>
-            <em>{move || field_error.get()}</em>
+            <em class="error">{move || field_error.get()}</em>
         </label>
     }
 }

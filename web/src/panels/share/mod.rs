@@ -12,7 +12,7 @@ use mini_raft_presenter::links::fragment::PANELS;
 use mini_raft_presenter::msg::{FileFormat, Msg, PageMode, ShareMsg};
 use mini_raft_presenter::panels::handout::slides::has_slides;
 use mini_raft_presenter::session::{PageSession, ShareView};
-use mini_raft_presenter::{phrase, t, text, tr, trn};
+use mini_raft_presenter::{phrase, t, text, tr};
 
 use super::diagram::Diagram;
 use crate::browser::{self, PictureFormat, use_connection};
@@ -56,35 +56,48 @@ fn Contents() -> impl IntoView {
     });
     // If others cannot open this page's address, as on localhost, a file helps them more than a link.
     let is_file_first = !works_for_others(&browser::address());
+    let is_simulated = move || source.get() == RunSource::Simulation;
+    let has_lesson_link = move || shows_lesson.get() && !screen.read().is_empty();
+    let has_answer_link = move || faq_entry.read().is_some();
     view! {
-        <div class="help-scroll" tabindex="0" data-scrolls="">
+        <div class="dialog-body" tabindex="0" data-scrolls="">
             <p class="error" role="alert">{move || share.read().error.clone()}{detail}</p>
-            <Show when=move || has_slides.get()><Print has_slides=true/></Show>
-            {is_file_first.then(|| view! { <OneFile is_primary=true/> })}
-            <Show when=move || source.get() == RunSource::Simulation>
-                <Show when=move || shows_lesson.get() && !screen.read().is_empty()>
-                    <CardLink
-                        title=t!("Link to this step of the lesson")
-                        name=t!("Step of the lesson")
-                        button=t!("Copy the lesson's link")
-                        text=screen_link
-                    />
+            <div class="rows">
+                <Show when=move || has_slides.get()><Print has_slides=true/></Show>
+                {is_file_first.then(|| view! { <OneFile is_primary=true/> })}
+                <Show when=is_simulated>
+                    <Show when=has_lesson_link>
+                        <CardLink
+                            title=t!("Link to this step of the lesson")
+                            name=t!("Step of the lesson")
+                            button=t!("Copy the lesson's link")
+                            text=screen_link
+                            is_primary=!is_file_first
+                        />
+                    </Show>
+                    <Show when=has_answer_link>
+                        <CardLink
+                            title=t!("Link to this answer")
+                            name=t!("Link to this answer")
+                            button=t!("Copy the answer's link")
+                            text=screen_link
+                            is_primary=!is_file_first
+                        />
+                    </Show>
+                    <Link share is_primary=Signal::derive(move || !is_file_first && !has_lesson_link() && !has_answer_link())/>
                 </Show>
-                <Show when=move || faq_entry.read().is_some()>
-                    <CardLink title=t!("Link to this answer") name=t!("Link to this answer") button=t!("Copy the answer's link") text=screen_link/>
-                </Show>
-                <Link share/>
-            </Show>
-            {(!is_file_first).then(|| view! { <OneFile is_primary=false/> })}
-            <Show when=move || source.get() == RunSource::Simulation>
-                <div>
-                    <Embed share screen=use_run().view(Refresh::Event, PageSession::link_to_embed)/>
-                    <Files/>
+                {(!is_file_first).then(|| view! { <OneFile is_primary=false/> })}
+                <Show when=is_simulated>
                     <Lesson/>
-                </div>
-            </Show>
-            <Pictures/>
-            <Show when=move || source.get() != RunSource::MessageLog && !has_slides.get()><Print has_slides=false/></Show>
+                    <Embed share screen=use_run().view(Refresh::Event, PageSession::link_to_embed)/>
+                </Show>
+                <details>
+                    <summary>{t!("Pictures and paper")}</summary>
+                    <Pictures/>
+                    <Show when=move || source.get() != RunSource::MessageLog && !has_slides.get()><Print has_slides=false/></Show>
+                </details>
+                <Show when=is_simulated><Files/></Show>
+            </div>
         </div>
     }
 }
@@ -96,16 +109,14 @@ pub(super) fn link_to_answer_page(id: &str) -> String {
     answer_page(&browser::address(), id, tag)
 }
 
-/// The section that saves the whole page as one HTML file, and says what that file will show when it is opened.
+/// The row that saves the whole page as one HTML file, and says what that file will show when it is opened.
 #[component]
 fn OneFile(is_primary: bool) -> impl IntoView {
     let run = use_run();
     let file = run.view(Refresh::Event, PageSession::page_file);
     let shows_lesson = run.view(Refresh::Event, PageSession::shows_lesson);
     let faq_entry = use_shared().faq_entry;
-    let usage = t!(
-        "Mail it, or offer it as a download in Moodle or Canvas: a preview may not run it. A double-click opens it, without a network."
-    );
+    let usage = t!("A double click opens it, without a network.");
     let where_it_opens = move || {
         let shows_lesson = shows_lesson.get();
         if file.read().link.is_empty() {
@@ -118,13 +129,8 @@ fn OneFile(is_primary: bool) -> impl IntoView {
             t!("It opens paused at this moment.")
         }
     };
-    view! {
-        <section>
-            <h3>{t!("The whole page as one file")}</h3>
-            <p>{move || text::sentences([usage, where_it_opens()])}</p>
-            <SaveOneFile file=file.into() is_primary/>
-        </section>
-    }
+    let about = Signal::derive(move || text::sentences([usage, where_it_opens()]));
+    view! { <SaveOneFile file=file.into() about is_primary/> }
 }
 
 /// A link to the step of a lesson, or to the answer, that is on the screen. The link to a moment would have only
@@ -135,19 +141,20 @@ fn CardLink(
     name: &'static str,
     button: &'static str,
     text: Signal<String>,
+    is_primary: bool,
 ) -> impl IntoView {
     view! {
         <section>
             <h3>{title}</h3>
+            <CopyField name button rows=1 text is_primary/>
             <LocalLinkWarning/>
-            <CopyField name button rows=1 text/>
         </section>
     }
 }
 
 /// The link to this moment of the run, with a warning if it is too long for chat programs.
 #[component]
-fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
+fn Link(#[prop(into)] share: Signal<ShareView>, is_primary: Signal<bool>) -> impl IntoView {
     let has_no_link = move || share.read().fragment.is_empty();
     let screen = use_shared().screen;
     let for_projector = RwSignal::new(screen.get_untracked().is_on_projector);
@@ -166,30 +173,18 @@ fn Link(#[prop(into)] share: Signal<ShareView>) -> impl IntoView {
             browser::address() + &browser::with_language(&(share.read().fragment.clone() + mode))
         }
     });
-    let length = move || link.read().len();
-    let note = move || {
-        let moment = share.read().moment.clone();
-        let count = text::count(length() as u64);
-        trn!(
-            "It contains the scenario and all steps, and opens paused at {moment}. Length: 1 character.",
-            "It contains the scenario and all steps, and opens paused at {moment}. Length: {count} characters.",
-            length()
-        )
-    };
     view! {
-        <section>
+        <section hidden=has_no_link>
             <h3>{t!("Link to this moment")}</h3>
-            <div hidden=has_no_link>
-                <LocalLinkWarning/>
-                <CopyField name=t!("web address" => "Link") button=t!("Copy link") rows=2 text=link.into()/>
-                <p class="files choices">
-                    <Checkbox name=t!("in the projector view") on=for_projector/>
-                </p>
-                <p class="note">{note}</p>
-                <p class="warning" hidden=move || length() <= CHAT_LETTERS_MAX>
-                    {t!("Many chat programs refuse a link of more than 2,000 characters. Save the page as one file, and send that.")}
-                </p>
-            </div>
+            <CopyField name=t!("web address" => "Link") button=t!("Copy link") rows=1 text=link.into() is_primary/>
+            <p class="note buttons link-choices">
+                <span>{move || tr!("It opens paused at {moment}.", moment = share.read().moment)}</span>
+                <Checkbox name=t!("in the projector view") on=for_projector/>
+            </p>
+            <LocalLinkWarning/>
+            <p class="box warning" hidden=move || link.read().len() <= CHAT_LETTERS_MAX>
+                {t!("Many chat programs refuse a link of more than 2,000 characters. Save the page as one file, and send that.")}
+            </p>
         </section>
     }
 }
@@ -214,9 +209,9 @@ fn Embed(#[prop(into)] share: Signal<ShareView>, #[prop(into)] screen: Signal<St
         PANEL_NAMES.into_iter().zip(shown).map(|(name, on)| view! { <Checkbox name=name.get() on/> });
     let is_served_by_node = use_connection().node.read_untracked().is_some();
     view! {
-        <section hidden=move || screen.read().is_empty()>
-            <h3>{t!("Within another page")}</h3>
-            <p class="files choices">
+        <details hidden=move || screen.read().is_empty()>
+            <summary>{t!("Within another page")}</summary>
+            <p class="buttons choices">
                 <span>{t!("Show, beside the stage:")}</span>
                 {checkboxes.collect_view()}
                 <Checkbox name=t!("play at once") on=plays/>
@@ -230,7 +225,7 @@ fn Embed(#[prop(into)] share: Signal<ShareView>, #[prop(into)] screen: Signal<St
                 <p class="note">{t!("Only this computer can show this frame. For others, take the code from a hosted page.")}</p>
             })}
             <CopyField name=t!("Embed code") button=t!("Copy embed code") rows=4 text=Signal::derive(code)/>
-        </section>
+        </details>
     }
 }
 
@@ -263,11 +258,7 @@ fn embed_code<'p>(
 #[component]
 fn Checkbox(name: &'static str, on: RwSignal<bool>) -> impl IntoView {
     view! {
-        <label>
-            <input type="checkbox" bind:checked=on/>
-            " "
-            {name}
-        </label>
+        <label class="tick"><input type="checkbox" bind:checked=on/>{name}</label>
     }
 }
 
@@ -276,8 +267,8 @@ fn Files() -> impl IntoView {
     let progress = use_run()
         .view(Refresh::Event, |session| session.player.notices.progress().unwrap_or_default().to_owned());
     view! {
-        <section>
-            <h3>{t!("Files")}</h3>
+        <details>
+            <summary>{t!("Files for programs")}</summary>
             <ul class="saves">
                 <File
                     name=t!("Scenario")
@@ -289,7 +280,7 @@ fn Files() -> impl IntoView {
                 <File name=t!("ShiViz log") about=t!("what each host did so far, with vector clocks") format=FileFormat::ShiViz/>
             </ul>
             <p class="note" data-saving="" hidden=move || progress.read().is_empty()>{move || progress.get()}</p>
-        </section>
+        </details>
     }
 }
 
@@ -297,9 +288,9 @@ fn Files() -> impl IntoView {
 fn File(name: &'static str, about: &'static str, format: FileFormat) -> impl IntoView {
     let dispatcher = use_dispatcher();
     view! {
-        <li>
-            <button type="button" on:click=move |_| dispatcher.send(ShareMsg::Save(format))>{name}</button>
+        <li class="setting">
             <span class="note">{about}</span>
+            <button type="button" on:click=move |_| dispatcher.send(ShareMsg::Save(format))>{name}</button>
         </li>
     }
 }
@@ -333,13 +324,10 @@ fn Pictures() -> impl IntoView {
     let buttons =
         pictures.map(|(label, picture, format)| save_button(label, picture, format, under_way, error));
     view! {
-        <section>
-            <h3>{t!("Pictures")}</h3>
-            <p class="files">{buttons.into_iter().collect_view()}</p>
-            <p class="error" aria-live="assertive">{error}</p>
-            // Only one tab of the laboratory has a diagram on the screen.
-            <Show when=move || under_way.get() != 0><div class="off-screen" inert><Diagram/><BelowSavedStage/></div></Show>
-        </section>
+        <p class="buttons">{buttons.into_iter().collect_view()}</p>
+        <p class="error" aria-live="assertive">{error}</p>
+        // Only one tab of the laboratory has a diagram on the screen.
+        <Show when=move || under_way.get() != 0><div class="off-screen" inert><Diagram/><BelowSavedStage/></div></Show>
     }
 }
 
@@ -371,13 +359,10 @@ fn Lesson() -> impl IntoView {
     let dialogs = use_dialogs();
     let open = move |_| dialogs.open(Dialog::Author);
     view! {
-        <section>
-            <h3>{t!("For teachers")}</h3>
-            <p class="files">
-                <button type="button" on:click=open>{t!("Make a lesson of this run")}</button>
-                <span class="note">{t!("What you have done becomes the solution of a task")}</span>
-            </p>
-        </section>
+        <p class="setting">
+            <span>{t!("For teachers")}<small>{t!("What you have done becomes the solution of a task")}</small></span>
+            <button type="button" on:click=open>{t!("Make a lesson of this run")}</button>
+        </p>
     }
 }
 
@@ -412,13 +397,10 @@ fn Print(has_slides: bool) -> impl IntoView {
         set_timeout(open_print_dialog, std::time::Duration::ZERO);
     };
     view! {
-        <section>
-            <h3>{title}</h3>
-            <p class="files">
-                <button type="button" on:click=print>{button}</button>
-                <span class="note">{about}</span>
-            </p>
-            <p class="error" aria-live="assertive">{error}</p>
-        </section>
+        <p class="setting">
+            <span>{title}<small>{about}</small></span>
+            <button type="button" on:click=print>{button}</button>
+            <span class="error" aria-live="assertive">{error}</span>
+        </p>
     }
 }

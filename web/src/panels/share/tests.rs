@@ -15,7 +15,7 @@ async fn the_link_and_the_embed_code_lead_to_the_run_and_show_what_was_chosen() 
     let share = RwSignal::new(ShareView::default());
     let mounted = Mounted::new(move || {
         view! {
-            <Link share/>
+            <Link share is_primary=Signal::stored(true)/>
             <Embed share screen=Signal::derive(move || share.read().fragment.clone())/>
         }
     });
@@ -37,7 +37,7 @@ async fn the_link_and_the_embed_code_lead_to_the_run_and_show_what_was_chosen() 
     assert_eq!((mounted.count("[hidden]"), text("Link")), (1, format!("{address}#s=1.abc&t=7")));
     let source = |rest: &str| format!("src=\"{address}#s=1.abc&amp;t=7&amp;embed=stage{rest}\"");
     assert!(text("Embed code").contains(&source(",logs")), "{}", text("Embed code"));
-    for choice in mounted.all(".choices input") {
+    for choice in mounted.all("input") {
         choice.unchecked_into::<HtmlElement>().click();
     }
     settled().await;
@@ -46,5 +46,5 @@ async fn the_link_and_the_embed_code_lead_to_the_run_and_show_what_was_chosen() 
 
     share.set(ShareView { fragment: format!("#s=1.{}&t=7", "a".repeat(2_000)), ..ShareView::default() });
     settled().await;
-    assert_eq!(mounted.count(".note + .warning:not([hidden])"), 1, "a file is better than so long a link");
+    assert_eq!(mounted.count(".warning:last-child:not([hidden])"), 1, "a file is better than so long a link");
 }

@@ -44,7 +44,7 @@ fn TokenForm() -> impl IntoView {
     };
     browser::focus_once_drawn("#sign-in input");
     view! {
-        <form class="sign-in" on:submit=send>
+        <form class="dialog-body sign-in" on:submit=send>
             <p>
                 "Only clients that know its token can see this cluster or change it. The simulation needs none."
             </p>

@@ -22,12 +22,17 @@ pub fn LostConnection() -> impl IntoView {
             .unwrap_or(t!("The node that serves this page does not answer, so this picture is out of date."));
         let links = others.into_iter().map(link).collect_view();
         Some(view! {
-            <div class="lost-connection">
+            <div class="box raised lost-connection">
                 <p>{why}</p>
                 {links}
             </div>
         })
     }
+}
+
+/// Returns whether the page shows that note.
+pub fn use_is_out_of_date() -> Memo<bool> {
+    use_run().view(Refresh::Frame, |session| outage_and_other_nodes(session).is_some())
 }
 
 /// The picture of a past moment stays true without a connection.

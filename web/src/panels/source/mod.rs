@@ -11,7 +11,7 @@ use mini_raft_presenter::msg::PlaybackMsg;
 use mini_raft_presenter::panels::source::view::source_view;
 use mini_raft_presenter::t;
 
-pub use self::lost::LostConnection;
+pub use self::lost::{LostConnection, use_is_out_of_date};
 use crate::browser::{Connection, language, use_connection};
 use crate::state::{Dialog, Refresh, deduplicated, use_dialogs, use_dispatcher, use_run};
 use crate::ui::Show;

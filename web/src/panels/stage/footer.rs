@@ -19,7 +19,7 @@ pub fn Footer(has_note: Signal<bool>) -> impl IntoView {
             <LeaseBars/>
             <Show when=move || has_note.get()><Note/></Show>
             <Show when=move || shared.shows(Part::Laboratory) && shared.has(Feature::Findings)>
-                <p class="inferred-note">{around(t!("{role} = inferred, not proven"), view! { <i>{t!("follower")}"?"</i> })}</p>
+                <p class="note inferred-note">{around(t!("{role} = inferred, not proven"), view! { <i>{t!("follower")}"?"</i> })}</p>
             </Show>
         </div>
     }

@@ -127,7 +127,7 @@ pub fn Stage() -> impl IntoView {
                 <SkipToLesson/>
                 <Pulses badges/>
                 <PowerButtons stage/>
-                <p class="refusal" role="status" lang=move || refusal_language.get()>{move || named(&refusal.read())}</p>
+                <p class="box raised refusal" role="status" lang=move || refusal_language.get()>{move || named(&refusal.read())}</p>
             </div>
         </div>
     }

@@ -14,15 +14,16 @@ use mini_raft_presenter::t;
 use super::Requests;
 use super::form::Form;
 use super::row::{Columns, ServerRow};
+use crate::browser;
 use crate::state::{Refresh, deduplicated, effect, tab, use_preferences, use_run, use_shared};
 use crate::ui::{For, InEnglish, Show, sentence, watch_size};
 
-/// The width of the table until it is measured, in multiples of its font's size.
+/// The width of the table until it is measured and while it is invisible, in multiples of its font's size.
 const ASSUMED_WIDTH: f64 = 26.0;
 
 /// The data of all servers: a row for each server, and a column for each key.
 ///
-/// A free run shows it from the start. Otherwise the stage shows the key that matters, and a
+/// A free run shows it from the start, unless the values stand at the ends of the logs. Otherwise the stage shows the key that matters, and a
 /// plain table appears only while a server is selected. Screen readers and scripts can always read it.
 #[component]
 pub fn ServerData() -> impl IntoView {
@@ -35,9 +36,13 @@ pub fn ServerData() -> impl IntoView {
             width.set(width_px / em_px);
         }
     };
-    let is_expanded = RwSignal::new(false);
-    let columns =
-        use_columns(move || if is_expanded.get() { Room::Unlimited } else { Room::Width(width.get()) });
+    let is_expanded = shared.is_data_expanded;
+    let columns = use_columns(move || {
+        if is_expanded.get() {
+            return Room::Unlimited;
+        }
+        Room::Width(if shared.has_data_column() { ASSUMED_WIDTH } else { width.get() })
+    });
     let Columns { table, latest_keys, view, other_keys, is_copy } = columns;
     effect(move || {
         let shows_all_keys = has_table.get() && !table.read().has_more_keys;
@@ -55,6 +60,9 @@ pub fn ServerData() -> impl IntoView {
     });
     let has_no_data = move || table.read().rows.iter().all(|row| row.applied.is_empty());
     let is_open = move || {
+        if shared.has_data_column() {
+            return is_expanded.get();
+        }
         has_table.get() || (!shared.shows(Part::Laboratory) && is_wanted.get() && shared.has_more_data.get())
     };
     view! {
@@ -85,13 +93,26 @@ pub fn ServerData() -> impl IntoView {
                 </thead>
                 <tbody><For each=move || rows.get() key=|row| *row children=row/></tbody>
             </table>
-            <Show when=move || has_table.get() && (is_expanded.get() || table.read().has_more_keys)>
-                <button class="link" type="button" on:click=move |_| is_expanded.set(!is_expanded.get_untracked())>
-                    <span aria-hidden="true">{move || if is_expanded.get() { t!("keys" => "fewer") } else { t!("keys" => "more") }}</span>
-                    <span class="for-screen-readers">{move || if is_expanded.get() { t!("Fewer keys") } else { t!("More keys") }}</span>
-                </button>
+            <Show when=move || has_table.get() && !shared.has_data_column() && (is_expanded.get() || table.read().has_more_keys)>
+                <MoreKeys class="link"/>
             </Show>
         </div>
+    }
+}
+
+/// The button that shows all keys in the table, or fewer again.
+#[component]
+pub fn MoreKeys(class: &'static str) -> impl IntoView {
+    let is_expanded = use_shared().is_data_expanded;
+    let toggle = move |_| {
+        is_expanded.set(!is_expanded.get_untracked());
+        browser::reveal_once_drawn(".data-table[tabindex]");
+    };
+    view! {
+        <button class=class type="button" on:click=toggle>
+            <span aria-hidden="true">{move || if is_expanded.get() { t!("keys" => "fewer") } else { t!("keys" => "more") }}</span>
+            <span class="for-screen-readers">{move || if is_expanded.get() { t!("Fewer keys") } else { t!("More keys") }}</span>
+        </button>
     }
 }
 

@@ -92,14 +92,14 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
     let choose_node = move |event| to.set(event_target_value(&event).parse().ok());
     view! {
         <form class="request" aria-label=t!("Send a request") on:submit=send>
-            <label class="request-operation" class:highlighted=move || shared.highlights(Part::Reads)>
+            <label class="field request-operation" class:highlighted=move || shared.highlights(Part::Reads)>
                 <select aria-label=t!("Operation") data-operation=move || operation.get().name() on:change=choose_operation>
                     <For each=offered key=|choice| *choice let:choice>
                         <option value=choice.name() prop:selected=move || operation.get() == choice>{choice.label()}</option>
                     </For>
                 </select>
             </label>
-            <label class="request-key">
+            <label class="field request-key">
                 <span>{t!("Key")}</span>
                 <input
                     type="text"
@@ -112,7 +112,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                     bind:value=key
                 />
             </label>
-            <label class="request-expected" hidden=move || !takes_expected()>
+            <label class="field request-expected" hidden=move || !takes_expected()>
                 <span>{t!("Expected")}</span>
                 <input
                     type="text"
@@ -124,7 +124,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                     bind:value=expected
                 />
             </label>
-            <label class="request-value" hidden=move || !takes_value()>
+            <label class="field request-value" hidden=move || !takes_value()>
                 <span>{t!("Value")}</span>
                 <input
                     type="text"
@@ -141,7 +141,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                 class:highlighted=move || shared.highlights(Part::RequestOptions)
                 hidden=move || !has_options()
             >
-                <label class="request-to">
+                <label class="field request-to">
                     <span>{t!("field for a server" => "Ask")}</span>
                     <select aria-label=t!("field for a server" => "Ask") on:change=choose_node>
                         <option value="leader" prop:selected=move || to.get().is_none()>{t!("the leader")}</option>
@@ -153,7 +153,7 @@ pub(super) fn Form(#[prop(into)] view: Signal<MachinesView>) -> impl IntoView {
                     </select>
                 </label>
                 <label
-                    class="request-once"
+                    class="tick request-once"
                     title=t!("No other node is asked if this one refuses, or does not answer")
                     hidden=move || !shared.has(Feature::Once)
                 >

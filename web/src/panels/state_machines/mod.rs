@@ -11,7 +11,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use mini_raft_presenter::panels::state_machines::view::{MachinesView, state_view};
 
-pub use self::below_logs::{RequestForm, ServerData};
+pub use self::below_logs::{MoreKeys, RequestForm, ServerData};
 use crate::state::{Refresh, use_run};
 use crate::ui::{For, Term, named, node_name, sentence};
 
@@ -47,10 +47,10 @@ fn Values(view: Signal<MachinesView>) -> impl IntoView {
                     <For each=keys key=Clone::clone let:key><Row view key/></For>
                 </tbody>
             </table>
-            <p class="state-empty" hidden=move || !view.read().keys.is_empty()>
+            <p class="note state-empty" hidden=move || !view.read().keys.is_empty()>
                 "No keys yet: send a request, and see it applied on every node."
             </p>
-            <p class="state-empty" hidden=move || view.read().more_keys == 0>
+            <p class="note state-empty" hidden=move || view.read().more_keys == 0>
                 {move || format!("… and at least {} more keys", view.read().more_keys)}
             </p>
         </div>

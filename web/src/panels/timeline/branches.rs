@@ -43,7 +43,7 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
     let custom_name = Memo::new(move |_| latest.read().custom_name.clone());
     let rename = move |event| dispatcher.send(BranchMsg::Rename { branch, name: event_target_value(&event) });
     view! {
-        <li data-branch-row=name.clone() data-present=is_present.to_string()>
+        <li class="box" data-branch-row=name.clone() data-present=is_present.to_string()>
             <input
                 type="text"
                 maxlength="40"
@@ -54,7 +54,7 @@ fn Row(view: Memo<TimelineView>, branch: BranchView) -> impl IntoView {
             />
             <span class="note">{move || extent(&latest.read())}</span>
             {if is_present {
-                view! { <span class="branches-here">"you are here"</span> }.into_any()
+                view! { <span class="note branches-here">"you are here"</span> }.into_any()
             } else {
                 view! { <BranchButtons branch name=name.clone()/> }.into_any()
             }}
@@ -81,7 +81,7 @@ fn BranchButtons(branch: u32, name: String) -> impl IntoView {
         if awaits_confirmation.get() { format!("{delete_name}: for good") } else { delete_name.clone() }
     };
     view! {
-        <span class="branches-actions">
+        <span class="buttons branches-actions">
             <button
                 type="button"
                 aria-label=named(&format!("Go there: {name}"))

@@ -28,7 +28,7 @@ pub(super) fn LanguageMenu() -> impl IntoView {
                 >
                     {name}
                 </button>
-                {(!remark.is_empty()).then(|| view! { <p>{remark}</p> })}
+                {(!remark.is_empty()).then(|| view! { <p class="note">{remark}</p> })}
             </li>
         }
     };
@@ -53,14 +53,16 @@ pub(super) fn LanguageMenu() -> impl IntoView {
                     <h2 id="language-menu-title"><span class="off-phone">{t!("Language")}</span><span class="on-phone">{t!("Menu")}</span></h2>
                     <CloseButton popover="language-menu"/>
                 </header>
-                <Show when=move || shared.has(Feature::TeachByHand)>
-                    <ByHandButton class="on-phone" attr:popovertarget="language-menu"/>
-                </Show>
-                <Show when=move || shared.has(Feature::TypeLogs)>{dialog_button(t!("Type logs …"), Dialog::TypedLogs)}</Show>
-                {dialog_button(t!("Share and save"), Dialog::Share)}
-                {dialog_button(t!("Help"), Dialog::Help)}
-                <h3 class="on-phone">{t!("Language")}</h3>
-                <ul>{item(ENGLISH.to_owned(), "English".to_owned(), String::new())}{others}</ul>
+                <div class="items">
+                    <Show when=move || shared.has(Feature::TeachByHand)>
+                        <ByHandButton class="on-phone" attr:popovertarget="language-menu"/>
+                    </Show>
+                    <Show when=move || shared.has(Feature::TypeLogs)>{dialog_button(t!("Type logs …"), Dialog::TypedLogs)}</Show>
+                    {dialog_button(t!("Share and save"), Dialog::Share)}
+                    {dialog_button(t!("Help"), Dialog::Help)}
+                </div>
+                <h3 class="note on-phone">{t!("Language")}</h3>
+                <ul class="items">{item(ENGLISH.to_owned(), "English".to_owned(), String::new())}{others}</ul>
             </div>
         }
     })
@@ -100,7 +102,7 @@ fn offer(choice: LanguageChoice, language: Language) -> impl IntoView {
     view! {
         <p class="language-offer">
             <button type="button" lang=language.tag() on:click=move |_| accept()>{language.offer()}</button>
-            <button class="square" type="button" aria-label="Keep English" on:click=move |_| decline()>"✕"</button>
+            <button class="square" type="button" aria-label="Keep English" on:click=move |_| decline()><Icon glyph=Glyph::Close/></button>
         </p>
     }
 }

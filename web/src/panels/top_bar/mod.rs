@@ -35,7 +35,7 @@ pub fn TopBar() -> impl IntoView {
     view! {
         <header class="top">
             <SkipToLesson/>
-            <h1 translate="no" class="brand">"Mini-Raft"</h1>
+            <h1 translate="no" class="brand"><span>"Mini-Raft"</span></h1>
             <ModeSwitch/>
             <div class="top-run">
                 <Show when=move || shared.has(Feature::ScenarioMenu)><ScenarioMenu/></Show>
@@ -47,12 +47,12 @@ pub fn TopBar() -> impl IntoView {
             <div class="top-end">
                 <ReplayScene/>
                 <Show when=move || shared.has(Feature::FullPageLink)><FullPage/></Show>
-                <Show when=move || shared.has(Feature::TeachByHand)><ByHandButton class="by-hand-open"/></Show>
-                <Show when=move || shared.has(Feature::TypeLogs)><TypeLogsButton class="other-logs"/></Show>
+                <Show when=move || shared.has(Feature::TeachByHand)><ByHandButton class="quiet by-hand-open"/></Show>
+                <Show when=move || shared.has(Feature::TypeLogs)><TypeLogsButton class="quiet other-logs"/></Show>
                 <Show when=move || shared.screen.get().is_on_projector><ProjectorButton/></Show>
                 <LanguageMenu/>
                 <button
-                    class="share-open"
+                    class="quiet share-open"
                     type="button"
                     aria-label=t!("Share and save")
                     aria-haspopup="dialog"
@@ -69,7 +69,7 @@ pub fn TopBar() -> impl IntoView {
                     aria-haspopup="dialog"
                     on:click=move |_| dialogs.open(Dialog::Help)
                 >
-                    "?"
+                    <Icon glyph=Glyph::Help/>
                 </button>
             </div>
         </header>
@@ -148,7 +148,7 @@ fn ModeSwitch() -> impl IntoView {
             </a>
         }
     };
-    view! { <nav class="views" aria-label=t!("Views")>{PageMode::ALL.map(link)}</nav> }
+    view! { <nav class="tabs views" aria-label=t!("Views")>{PageMode::ALL.map(link)}</nav> }
 }
 
 #[component]

@@ -52,11 +52,11 @@ fn Menu() -> impl IntoView {
         }
     };
     view! {
-        <button class="tools-open" lang="en" type="button" popovertarget="tools">"Tools"</button>
+        <button class="quiet unfolds tools-open" lang="en" type="button" popovertarget="tools">"Tools"</button>
         <div class="tools" id="tools" lang="en" popover="auto" role="dialog" aria-label="Tools" node_ref=menu on:click=close>
             <header role="none"><h2>"Tools"</h2><CloseButton popover="tools"/></header>
-            <section>
-                <h3>"Run"</h3>
+            <section class="items">
+                <h3 class="note">"Run"</h3>
                 <button type="button" aria-haspopup="dialog" on:click=move |_| dialogs.open(Dialog::Scenarios)>
                     "Library, script and files"
                 </button>
@@ -66,9 +66,9 @@ fn Menu() -> impl IntoView {
                 {timer_button(ClusterMsg::SpreadTimers, "Avoid a split vote", "Move the election timers far apart")}
                 <Seed/>
             </section>
-            <section><h3>"Time"</h3><TimeTools/></section>
-            <section>
-                <h3>"Page"</h3>
+            <section class="items"><h3 class="note">"Time"</h3><TimeTools/></section>
+            <section class="items">
+                <h3 class="note">"Page"</h3>
                 <button class="projector" type="button" on:click=move |_| dispatcher.send(Msg::ToggleProjector)>
                     "Projector"<kbd translate="no" aria-hidden="true">"Z"</kbd>
                 </button>
@@ -115,7 +115,7 @@ pub(super) fn Seed() -> impl IntoView {
     };
     view! {
         <form class="seed" aria-label="Seed" on:submit=restart>
-            <label>
+            <label class="field">
                 <span>"Seed"</span>
                 <input
                     type="text"

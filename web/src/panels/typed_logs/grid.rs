@@ -34,7 +34,7 @@ pub(super) fn Grid(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
             <li><i class="entry" data-safe="no"></i>"not safe yet"</li>
             <li><i class="entry" data-look="removed"></i>"no possible winner has it"</li>
         </ul>
-        <p class="files">
+        <p class="buttons">
             <button type="button" disabled=move || servers.get() == SERVERS_MAX on:click=move |_| resize(servers.get() + 1)>
                 "Add a server"
             </button>

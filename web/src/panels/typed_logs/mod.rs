@@ -76,7 +76,7 @@ fn Contents() -> impl IntoView {
         browser::focus_once_drawn("#typed-text");
     }
     view! {
-        <div class="help-scroll typed" data-scrolls="">
+        <div class="dialog-body typed" data-scrolls="">
             <div class="typed-input">
                 <label for="typed-text">{strings::HOW}</label>
                 <textarea
@@ -123,7 +123,7 @@ fn Reading(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
         };
         view! { <button class="link" type="button" on:click=take>{format!("Read as {meaning}")}</button> }
     };
-    let note = move |note: ReadingNote| view! { <p>{note.text}" "{note.offer.map(button)}</p> };
+    let note = move |note: ReadingNote| view! { <p class="box">{note.text}" "{note.offer.map(button)}</p> };
     move || notes.get().into_iter().map(note).collect_view()
 }
 
@@ -131,7 +131,7 @@ fn Reading(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
 #[component]
 fn Assumptions(view: Memo<TypedView>) -> impl IntoView {
     view! {
-        <p class="typed-assumed" role="status">
+        <p class="box typed-assumed" role="status">
             "Assumed: whole logs, "{move || view.read().assumed.clone()}" "
             <b>{move || view.read().unused.clone()}</b>
         </p>
@@ -161,7 +161,7 @@ fn Existence(view: Memo<TypedView>, editor: Editor) -> impl IntoView {
                 <summary>"The history, term by term"</summary>
                 <ul class="typed-reasons">{move || list_items(&verdict.read().history)}</ul>
             </details>
-            <p class="files" hidden=move || view.read().candidates.is_empty()>
+            <p class="buttons" hidden=move || view.read().candidates.is_empty()>
                 <PlayButton start=Start::Logs editor/>
                 <Show when=move || !verdict.read().history.is_empty()><PlayButton start=Start::Empty editor/></Show>
                 {enlarge}
@@ -234,8 +234,8 @@ fn Link(view: Memo<TypedView>) -> impl IntoView {
         <details hidden=move || view.read().link.is_empty()>
             <summary>"A link to these logs"</summary>
             <LocalLinkWarning/>
-            <CopyField name="Link to these logs" button="Copy link" rows=2 text/>
-            <SaveOneFile file is_primary=false/>
+            <CopyField name="Link to these logs" button="Copy link" rows=1 text/>
+            <SaveOneFile file about="It opens with a double click, without a network."/>
         </details>
     }
 }

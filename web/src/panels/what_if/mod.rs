@@ -55,17 +55,17 @@ pub fn WhatIf() -> impl IntoView {
 fn Switch(overlay: Overlay) -> impl IntoView {
     let shown = use_preferences().overlays;
     view! {
-        <label title=glossary_tooltip(about(overlay))>
+        <label class="setting" title=glossary_tooltip(about(overlay))>
+            <span>
+                {name(overlay)} " " <kbd translate="no" aria-hidden="true">{overlay.letter().to_string()}</kbd>
+                <small>{about(overlay)}</small>
+            </span>
             <input
                 type="checkbox"
                 aria-label=name(overlay)
                 prop:checked=move || shown.get().shows(overlay)
                 on:change=move |_| shown.update(|shown| *shown = shown.toggled(overlay))
             />
-            <span>
-                {name(overlay)} " " <kbd translate="no" aria-hidden="true">{overlay.letter().to_string()}</kbd>
-                <small>{about(overlay)}</small>
-            </span>
         </label>
     }
 }

@@ -3,7 +3,7 @@
 use mini_raft_course::parts::Parts;
 
 use crate::cluster_view::log::{CellProof, CellState, LogCell, LogRow};
-use crate::graphics::entry::{Attribute, EntryView};
+use crate::graphics::entry::{Attribute, EntryView, key_and_value};
 use crate::text::labels::committed_word;
 use crate::text::{Names, clauses, entry};
 use crate::{t, tr};
@@ -64,7 +64,7 @@ impl LogCellView {
         let state = self.state_words(parts);
         match self.proof {
             Some(CellProof::Unknown) => clauses([place, state]),
-            _ => clauses([&*place, &tr!("term {term}"), self.content(), &state]),
+            _ => clauses([&*place, &tr!("term {term}"), &self.spoken_content(), &state]),
         }
     }
 
@@ -74,6 +74,16 @@ impl LogCellView {
             Some(proof) => proof.name().to_owned(),
             None => entry::state(&self.picture, committed_word(parts)),
         }
+    }
+
+    /// The words that are seen come first, so that somebody who controls the page by voice can name the entry.
+    fn spoken_content(&self) -> String {
+        if !self.picture.is_value_only {
+            return self.content().to_owned();
+        }
+        let (key, value) = key_and_value(&self.entry.label);
+        // Translators: an entry that sets a key. The value must come first.
+        tr!("{value} for the key {key}", key = key.trim_end_matches(" = "))
     }
 
     fn content(&self) -> &str {

@@ -31,7 +31,7 @@ pub fn changes(before: &LogView, after: &LogView) -> Vec<RowChanges> {
             if after.fit.left_em(cell.index).is_some() {
                 let picture =
                     EntryView { mark: Mark::Removed, is_split: after.fit.is_folded, ..old.reach.draw(cell) };
-                changes.removed.push((cell.index, picture));
+                changes.removed.push((cell.index, after.fit.sole_key.shorten(picture)));
             }
         }
         for index in new.cells.iter().map(|cell| cell.index) {

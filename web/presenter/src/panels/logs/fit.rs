@@ -11,16 +11,16 @@
 //! the user plays with outside any lesson or lecture, the style sheet sets the font, and empty columns, the *slots*,
 //! fill the room after the logs.
 //!
-//! The widths here estimate those of `style/logs.css`, in units of the font size.
-
-use std::ops::Range;
+//! The widths here estimate those of `style/logs.css` and `style/logs/`, in units of the font size.
 
 use super::columns::{Column, total_em};
 use super::picture::RECENT_INDEXES;
 use super::shrink::EntryWidths;
 use super::side_column::total_width_em;
+use super::sole_key::SoleKey;
 use super::stretches::Stretch;
 use super::view::LogView;
+use crate::cluster_view::log::LogRow;
 use crate::graphics::entry::{EntryView, key_and_value};
 use crate::graphics::sizes::{LABEL_EM_MAX, LINE_EM_MAX, SELECTED_LABEL_EM_MAX, VOTE_FONT_EM};
 use crate::graphics::text_width::{regular_width, text_width};
@@ -71,6 +71,9 @@ const TWO_LINES_EM: f64 = 2.2;
 /// An empty slot is as wide as a usual entry of one line, or of two.
 const ONE_LINE_SLOT_EM: f64 = 7.7;
 const TWO_LINE_SLOT_EM: f64 = 4.9;
+/// The same for entries that leave out their key.
+const ONE_LINE_VALUE_SLOT_EM: f64 = 5.4;
+const TWO_LINE_VALUE_SLOT_EM: f64 = 4.45;
 
 /// The measured size of a row in a free run, in CSS pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -85,10 +88,6 @@ impl RowSize {
 
     pub fn has_one_line(self) -> bool {
         self.height_px < TWO_LINES_EM * self.font_px
-    }
-
-    fn slot_em(self) -> f64 {
-        if self.has_one_line() { ONE_LINE_SLOT_EM } else { TWO_LINE_SLOT_EM }
     }
 }
 
@@ -110,6 +109,8 @@ pub struct Fit {
     pub columns: Vec<Column>,
     /// The empty columns that fill the width of a free run, while it has no fold.
     pub slots: Vec<Column>,
+    /// The key that the entries leave out.
+    pub sole_key: SoleKey,
 }
 
 /// The values of `grid-column` and `margin-inline` for a mark along a log.
@@ -168,9 +169,16 @@ impl Fit {
         self.line_before(last + 1)
     }
 
-    /// Returns the lines of the grid at which a log with this last index has an empty slot.
-    pub fn empty_lines(&self, last: u64) -> Range<u64> {
-        self.line_after(last)..self.line_after(u64::MAX) + self.slots.len() as u64
+    /// Returns the lines of the grid at which a log has a grey cell. One lies under each single entry too, which may
+    /// still be growing.
+    pub fn slot_lines(&self, row: &LogRow) -> Vec<u64> {
+        let mut lines = Vec::new();
+        for (line, column) in (Fit::SNAPSHOT_LINE + 1..).zip(self.columns.iter().chain(&self.slots)) {
+            if column.first > row.last || (!column.is_fold && column.first > row.snapshot) {
+                lines.push(line);
+            }
+        }
+        lines
     }
 
     /// Returns the place of a mark at these indexes. Of a fold, it covers only their share.
@@ -236,6 +244,7 @@ pub fn fit(view: &LogView, width_px: f64, may_drop_labels: bool) -> Fit {
         leading_em: [names, snapshot],
         columns,
         slots: Vec::new(),
+        sole_key: SoleKey::default(),
     }
 }
 
@@ -281,16 +290,27 @@ impl FoldedRoom {
             leading_em,
             columns,
             slots,
+            sole_key: view.sole_key.clone(),
         }
+    }
+}
+
+fn slot_em(view: &LogView, size: RowSize) -> f64 {
+    match (size.has_one_line(), view.sole_key.exists()) {
+        (true, false) => ONE_LINE_SLOT_EM,
+        (false, false) => TWO_LINE_SLOT_EM,
+        (true, true) => ONE_LINE_VALUE_SLOT_EM,
+        (false, true) => TWO_LINE_VALUE_SLOT_EM,
     }
 }
 
 /// Fills the room after the logs of a free run. The last slot takes what is left.
 fn slots(view: &LogView, mut room_em: f64) -> Vec<Column> {
     let Some(size) = view.row_size else { return Vec::new() };
+    let slot_em = slot_em(view, size);
     let mut slots = Vec::new();
     while room_em >= TERM_EM {
-        let width_em = if room_em < size.slot_em() + TERM_EM { room_em } else { size.slot_em() };
+        let width_em = if room_em < slot_em + TERM_EM { room_em } else { slot_em };
         slots.push(Column::single(view.built.1 + 1 + slots.len() as u64, width_em));
         room_em -= width_em;
     }
@@ -320,16 +340,21 @@ pub(super) fn entry_widths(view: &LogView, index: u64, font_px: f64) -> Option<E
 }
 
 fn words_width(entry: &EntryView, view: &LogView) -> f64 {
+    if entry.is_noop && view.row_size.is_some_and(|size| !size.has_one_line()) {
+        // The crown stands below the term.
+        return term_width(entry);
+    }
     if entry.is_noop || entry.label.is_empty() {
         return term_width(entry) + CROWN_EM;
     }
     let (key, value) = key_and_value(&entry.label);
+    let key = if view.sole_key.is_set_by(&entry.label) { "" } else { key };
     let key_em = (KEY_FONT_EM * (term_width(entry) + regular_width(key.trim_end()))).min(LINE_EM_MAX);
     let value_em = value_width(value).min(LINE_EM_MAX);
     match view.row_size {
         Some(size) if size.has_one_line() => key_em + value_em,
         // A usual entry fills its slot, so the slots after it stay in place.
-        Some(size) if !view.shrinks => key_em.max(value_em).max(size.slot_em() - FRAME_EM),
+        Some(size) if !view.shrinks => key_em.max(value_em).max(slot_em(view, size) - FRAME_EM),
         _ => key_em.max(value_em),
     }
 }
@@ -386,7 +411,7 @@ fn largest_font_px(width_px: f64, logs_em: f64, votes_em: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster_view::log::{LogCell, LogRow};
+    use crate::cluster_view::log::LogCell;
 
     /// Figure 7 fits a phone.
     #[test]

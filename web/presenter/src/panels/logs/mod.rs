@@ -25,6 +25,7 @@ mod shrink;
 #[cfg(test)]
 mod shrink_tests;
 pub mod side_column;
+pub mod sole_key;
 pub mod stretches;
 pub mod subject;
 #[cfg(test)]

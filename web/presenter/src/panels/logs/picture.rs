@@ -24,6 +24,7 @@ use super::message_marks::MessageMarks;
 use super::notes::LogNote;
 use super::removal_line::removal_line;
 use super::shrink::{join_two, shrunk_columns};
+use super::sole_key::SoleKey;
 use super::stretches::Stretch;
 use super::view::{LogView, labelled_log_view};
 use crate::analysis::data::{has_only_term, op_of};
@@ -176,6 +177,7 @@ fn whole_picture(session: &PageSession, options: &PictureOptions, label: Label) 
     }
     if session.screen().has(Feature::Slots) {
         view.row_size = Some(options.row_size);
+        view.sole_key = SoleKey::of(session);
         gather_removals(&mut view, session);
     }
     view.fit = fit(&view, options.width_px, options.is_about_terms && options.parts.has(Part::Terms));

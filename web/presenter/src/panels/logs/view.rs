@@ -24,6 +24,7 @@ use super::notes::{LogNote, log_notes, mark_skipped, note, remark};
 use super::picture::FoldedSince;
 use super::removal_line::RemovalLine;
 use super::side_column::{SideColumn, side_columns};
+use super::sole_key::SoleKey;
 use super::votes::vote_column;
 use crate::analysis::crash::crash_loss;
 use crate::analysis::logs::LogNews;
@@ -46,6 +47,8 @@ pub struct LogView {
     pub folded_since: Option<FoldedSince>,
     /// In a free run, the style sheet decides the size.
     pub row_size: Option<RowSize>,
+    /// In a free run, the key that its entries need not name.
+    pub sole_key: SoleKey,
     /// Whether entries shrink to their terms before they are folded, as they do in the laboratory.
     pub shrinks: bool,
     /// What its line below the logs shows.

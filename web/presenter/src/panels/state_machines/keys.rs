@@ -30,7 +30,7 @@ pub fn has_table(session: &PageSession) -> bool {
 }
 
 /// Returns the keys that were written so far, in the order of their first writes.
-pub(super) fn written_keys(session: &PageSession) -> impl Iterator<Item = &Arc<str>> {
+pub(crate) fn written_keys(session: &PageSession) -> impl Iterator<Item = &Arc<str>> {
     let world = session.world();
     let written = session.past().writes.keys_before(world.event_count());
     written.filter(|(entry, _)| !has_only_term(world, *entry)).map(|(_, key)| key)

@@ -41,6 +41,11 @@ pub enum Room {
     Unlimited,
 }
 
+impl Room {
+    /// Only the key on the stage.
+    pub const ONE_KEY: Room = Room::Width(0.0);
+}
+
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct DataTable {
     /// The keys, in the order of their columns.
@@ -58,6 +63,8 @@ pub struct DataTable {
 pub struct DataRow {
     /// How far it has applied: "20", or "13 of 20" if more is committed. Empty while no server has data.
     pub applied: String,
+    /// Whether more is committed than it has applied.
+    pub lags: bool,
     /// Why it has no data. This takes the place of `applied` and `cells`.
     pub note: Option<&'static str>,
     /// Its values, in the order of [`DataTable::keys`].
@@ -185,6 +192,7 @@ fn row(analysis: Analysis, machine: &Machine, just_applied: &JustApplied, keys: 
         } else {
             short_index(applied.0)
         },
+        lags: has_any_data && applied < committed,
         note: None,
         cells: keys.iter().map(|key| cell(analysis, machine, just_applied, key)).collect(),
     }

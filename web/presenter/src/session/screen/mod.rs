@@ -117,7 +117,7 @@ pub enum Feature {
     Experiments,
     /// An answer can be closed, or continued in Play.
     AnswerExits,
-    /// Logs and data are there from the start, with empty slots, and removed entries share one row below the logs.
+    /// Logs and data are there from the start, with numbered empty slots, and removed entries share one row below the logs.
     Slots,
     /// ≠ stands above a conflict even if the logs are not folded.
     ConflictSigns,
@@ -136,6 +136,8 @@ pub enum Feature {
     /// The writes to all keys light up, and the data may have a table.
     AllKeys,
     DataBelowLogs,
+    /// Each server's value stands at the end of its log, if the window has room for that.
+    DataInRows,
     /// The data stands above the laboratory's tabs, because the text around a frame may refer to it.
     DataAboveTabs,
     RequestForm,
@@ -208,6 +210,7 @@ impl Screen {
             // Lessons and answers choose their own pictures, and a message log proves no data.
             Feature::AllKeys => !is_learn && !is_log,
             Feature::DataBelowLogs => !is_log && !self.has(Feature::DataAboveTabs),
+            Feature::DataInRows => self.has(Feature::Slots) && !has_all_panels && self.has(Feature::Column),
             Feature::DataAboveTabs => has_all_panels && is_embedded,
             Feature::RequestForm => {
                 let place = if has_all_panels { Feature::SidePanel } else { Feature::Column };

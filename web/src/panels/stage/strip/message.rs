@@ -50,7 +50,7 @@ pub(super) fn MessageStrip(message: Signal<MessageView>) -> impl IntoView {
     };
     view! {
         <section
-            class="strip message-card"
+            class="box raised strip message-card"
             aria-label=t!("Selected message")
             aria-describedby="message-title message-outcome"
             tabindex="-1"
@@ -74,7 +74,7 @@ pub(super) fn MessageStrip(message: Signal<MessageView>) -> impl IntoView {
                     {t!("action on a message" => "Read")}
                 </button>
             </div>
-            <button class="more" type="button" data-repeats="" on:click=move |_| dispatcher.send(SelectionMsg::StepMessage(Direction::Next))>
+            <button class="quiet more" type="button" data-repeats="" on:click=move |_| dispatcher.send(SelectionMsg::StepMessage(Direction::Next))>
                 {t!("message" => "Next")}
                 <kbd aria-hidden="true" hidden=move || !shared.shows(Part::Laboratory) data-key="M"></kbd>
             </button>
@@ -102,7 +102,7 @@ fn DelayField(message: Signal<MessageView>) -> impl IntoView {
         _ => {}
     };
     view! {
-        <label>
+        <label class="field">
             <input
                 type="number"
                 min="1"
@@ -112,7 +112,7 @@ fn DelayField(message: Signal<MessageView>) -> impl IntoView {
                 on:input=change
                 on:keydown=on_key
             />
-            "ms"
+            <span>"ms"</span>
         </label>
     }
 }

@@ -24,7 +24,7 @@ use self::server::ServerStrip;
 use self::waiting::WaitingStrip;
 use crate::browser;
 use crate::state::{Dispatcher, use_dispatcher, use_shared};
-use crate::ui::{For, Show, named};
+use crate::ui::{For, Glyph, Icon, Show, named};
 
 /// Selects the action that takes the focus if the keyboard has opened the strip.
 pub const FIRST_ACTION: &str = ".strip .actions button:not(:disabled)";
@@ -138,7 +138,7 @@ impl Frame {
     }
 
     fn close_button(self) -> AnyView {
-        view! { <button class="close" type="button" aria-label=t!("Close") on:click=move |_| self.close()>"×"</button> }
+        view! { <button class="square close" type="button" aria-label=t!("Close") on:click=move |_| self.close()><Icon glyph=Glyph::Close/></button> }
             .into_any()
     }
 }

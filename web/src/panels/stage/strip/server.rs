@@ -50,7 +50,7 @@ pub(super) fn ServerStrip(node: u32, menu: Signal<MenuView>) -> impl IntoView {
     let variables = use_run().view(Refresh::Text, move |session| server_variables(session, node));
     view! {
         <div
-            class="strip node-menu"
+            class="box raised strip node-menu"
             role="group"
             aria-label=move || tr!("What to do to {server}", server = menu.read().title)
             data-hue=move || view.read().hue()
@@ -65,7 +65,7 @@ pub(super) fn ServerStrip(node: u32, menu: Signal<MenuView>) -> impl IntoView {
                     <Action item=Signal::derive(move || item_with_key(&shown.read(), item.key)) on_press=choose/>
                 </For>
             </div>
-            <button class="more" type="button" hidden=move || !has_more() on:click=show_all>{t!("More")}</button>
+            <button class="quiet more" type="button" hidden=move || !has_more() on:click=show_all>{t!("More")}</button>
             {frame.close_button()}
         </div>
     }

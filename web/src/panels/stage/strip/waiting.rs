@@ -16,7 +16,7 @@ use crate::ui::For;
 pub(super) fn WaitingStrip(link: Memo<Option<WaitingLink>>) -> impl IntoView {
     let frame = Frame::new(".waiting [aria-expanded=true]".to_owned());
     view! {
-        <section class="strip waiting-menu" aria-label=t!("Waiting messages") on:keydown=move |event| frame.on_key(&event)>
+        <section class="box raised strip waiting-menu" aria-label=t!("Waiting messages") on:keydown=move |event| frame.on_key(&event)>
             <h2><b translate="no">{move || link.get().map(|link| link.name)}</b></h2>
             <div class="actions" node_ref=frame.actions>
                 <For each=move || link.get().map(|link| link.messages).unwrap_or_default() key=|message| message.id children=row/>
