@@ -53,6 +53,6 @@ fn view_models_and_style_sheets_have_the_name_of_their_component() {
     let components = children("web/src/panels");
     let unnamed = |folder: &str| Vec::from_iter(children(folder).difference(&components).cloned());
     assert_eq!(unnamed(&format!("{PRESENTER}/panels")), [""; 0]);
-    let shared = "base changes embed entry glossary layout parts projector start tokens";
+    let shared = "base changes embed entry glossary kit layout projector start tokens";
     assert_eq!(unnamed("style").join(" "), shared);
 }
