@@ -10,7 +10,7 @@
 //!   whichever tab is open.
 //!   `tests.rs` tests it in a browser.
 //! - An element with a name, a key, a value or code has `translate="no"`; `ui::sentence` marks those within a text.
-//! - `style/NAME.css` or `style/NAME/` has its styles, and every build finds it. `parts.css` has those that panels share.
+//! - `style/NAME.css` or `style/NAME/` has its styles, and every build finds it. `style/kit/` has those that panels share.
 //! - It is declared below, and a line in `PANELS` (`sidebar/mod.rs`) gives it a tab.
 #![allow(unreachable_pub, reason = "Leptos writes a public function beside each component")]
 
