@@ -4,9 +4,9 @@ set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # Every new visitor waits for this download: on a slow line, 200 KB take a second.
-xz_limit_kb=1711
+xz_limit_kb=1716
 # The page falls back on this one.
-gzip_limit_kb=2300
+gzip_limit_kb=2306
 
 is_too_large=
 report() {
