@@ -133,12 +133,12 @@ pub(super) fn choose_columns(
     folds.unfold_while_room(&priorities.discussed);
     folds.unfold_while_room(&priorities.opened);
     if let Some(newest) = priorities.newest {
-        // Where there is room for only one of the two, the conflict tells more.
+        // Where there is room for only one of the two, the newest stays: the heading of a fold still marks a conflict.
         if let Some(conflict) = priorities.first_conflict {
             folds.squeeze_in(&[conflict, newest], READABLE_EM);
-            folds.unfold_while_room(&[conflict]);
         }
         folds.squeeze_in(&[newest], FOLD_EM_MIN);
+        folds.unfold_while_room(priorities.first_conflict.as_slice());
     }
     for indexes in &priorities.wanted {
         folds.unfold_while_room(indexes);

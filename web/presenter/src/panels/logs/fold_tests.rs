@@ -279,10 +279,11 @@ fn the_laboratory_of_a_laptop_shows_the_newest_entry_of_seven_long_logs() {
         json!({"at_ms": 1_901, "do": "set", "client": "d", "key": "street", "value": "Oak 1", "to": "node-0"}),
     ];
     let both = [two_behind.clone(), conflict.clone()].concat();
-    // With a second key, the entries have all their words, and are widest.
+    // With a second key, the entries have all their words.
     let second_key = [json!({"at_ms": 190, "do": "set", "client": "e", "key": "town", "value": "Ulm"})];
-    for faults in [&[][..], &two_behind, &conflict, &both] {
-        let mut session = seven_servers(&[faults, &second_key].concat());
+    let cases = [&[][..], &two_behind, &conflict, &both];
+    for steps in cases.into_iter().flat_map(|faults| [faults.to_vec(), [faults, &second_key].concat()]) {
+        let mut session = seven_servers(&steps);
         session.update(PlaybackMsg::RunTo { at_us: 8_000_000 });
         let view = with_rows(&session, LABORATORY_PX, ONE_LINE, Focus::default());
         assert!(view.last >= 100, "{}", headings(&view));
