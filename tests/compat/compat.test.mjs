@@ -53,6 +53,7 @@ test("Each kind of feature is found if it is too new", () => {
     [inStyle, "a { field-sizing: content; }", "field-sizing"],
     [inStyle, "a { user-select: none; }", "user-select"],
     [inStyle, "a { width: 1cap; }", "cap"],
+    [inStyle, "a { text-decoration: line-through var(--bad); }", "text-decoration with several values"],
     [inStyle, "a:user-valid {}", ":user-valid"],
     [inStyle, "a { @media print { b > & {} } }", "a nested rule that begins with an element's name"],
     [inStyle, "@starting-style {}", "@starting-style"],

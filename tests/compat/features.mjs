@@ -76,6 +76,10 @@ export function inStyle(source) {
     if (context === "selectorList" && open.includes(context) && /^[a-z]/i.test(words)) {
       found.push({ line, name: "a nested rule that begins with an element's name", browsers: ["chrome 114", "safari 17"] });
     }
+    // MDN has this only as a note too.
+    if (tree.property === "text-decoration" && tree.value.children.size > 1) {
+      found.push({ line, name: "text-decoration with several values", browsers: ["safari 17"] });
+    }
     if (end === "{") open.push(tree.name ?? context);
     if (end === "}") open.pop();
   }
