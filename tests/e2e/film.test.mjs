@@ -93,3 +93,14 @@ pageTest("The entries of a wiped disk are seen to go, and leave nothing behind",
   assert.deepEqual(await motionsOf(page), ["leave removed", "leave removed"]);
   assert.equal(await page.locator('.log-row > .entry[data-look="removed"]').count(), 0);
 });
+
+pageTest("A committed entry looks committed even if the end of its motion was missed", { fragment: "#s=default&t=856473" }, async ({ page }) => {
+  const entry = page.locator('[data-log="node-0:2"]');
+  await entry.waitFor();
+  const scale = await entry.evaluate((entry) => {
+    entry.dataset.change = "committed";
+    entry.getAnimations({ subtree: true }).forEach((motion) => motion.cancel());
+    return getComputedStyle(entry, "::before").scale;
+  });
+  assert.equal(scale, "0 1");
+});
