@@ -75,3 +75,13 @@ pageTest("Skipped parts are shown as text, and the other reading is one click aw
   await dialog.getByText("Pairs are read as").waitFor({ state: "hidden" });
   assert.equal(await field.inputValue(), "S1: 1 2\nS2: 1\n");
 });
+
+pageTest("Undo never takes typed text away", { fragment: "#logs=1" }, async ({ page }) => {
+  const undo = dialogOf(page).getByRole("button", { name: "Undo" });
+  await dialogOf(page).locator(".typed-examples button").first().click();
+  await fieldOf(page).fill("S1: 1 2");
+  await dialogOf(page).getByRole("button", { name: "S1: down" }).click();
+  await undo.click();
+  await undo.click({ force: true });
+  assert.equal(await fieldOf(page).inputValue(), "S1: 1 2");
+});

@@ -44,6 +44,12 @@ impl Editor {
         self.text.set(text);
     }
 
+    /// Typing ends what *Undo* can take back, or that would destroy the typed text.
+    fn type_in(self, text: String) {
+        self.earlier.set(Vec::new());
+        self.text.set(text);
+    }
+
     fn apply(self, edit: Edit) {
         if let Some(text) = edit.applied_to(&self.text.get_untracked()) {
             self.replace(text);
@@ -90,7 +96,7 @@ fn Contents() -> impl IntoView {
                     aria-describedby="typed-error"
                     aria-invalid=move || is_wrong().then_some("true")
                     prop:value=move || editor.text.get()
-                    on:input=move |event| editor.text.set(event_target_value(&event))
+                    on:input=move |event| editor.type_in(event_target_value(&event))
                 ></textarea>
                 <p class="error" id="typed-error" role="status">{move || view.read().error.clone()}</p>
                 <div class="typed-reading" role="status" inert=is_wrong><Reading view editor/></div>
