@@ -29,8 +29,8 @@ use mini_raft_presenter::t;
 use self::controls::Controls;
 use self::data_column::DataHeading;
 use self::legend::{Legend, ProofLegend};
-use self::row::Row;
 pub use self::row::equality_sign;
+use self::row::{Row, SpareSlots};
 use self::side_column::side_titles;
 use super::state_machines::MoreKeys;
 use crate::state::{Refresh, deduplicated, effect, use_run, use_shared};
@@ -119,6 +119,17 @@ fn Picture(
     let has_more_keys =
         move || shared.has_data_column() && (data.read().has_more_keys || shared.is_data_expanded.get());
     let shows = move |part| move || shared.shows(part).to_string();
+    // A teacher speaks of indexes that no log has yet.
+    let has_spare_indexes = move || {
+        shared.has(Feature::Moves)
+            && !fit.read().is_folded
+            && beside.read().is_empty()
+            && view.read().marks.is_empty()
+    };
+    let last_heading = move || {
+        let fit = fit.read();
+        fit.slots.last().or(fit.columns.last()).map_or(0, |column| column.last).to_string()
+    };
     view! {
         <div
             class="logs"
@@ -169,7 +180,7 @@ fn Picture(
                     style=("--fit", move || format!("{:.1}px", fit.read().font_px))
                     style=("--widths", move || fit.read().widths().join(" "))
                 >
-                    <div class="log-indexes" class:highlighted=move || shared.highlights(Part::Indexes) role="row">
+                    <div class="log-indexes" style=("--last", last_heading) class:highlighted=move || shared.highlights(Part::Indexes) role="row">
                         <span class="log-name" role="columnheader">
                             <Show when=has_entries fallback=|| t!("server")>
                                 <Show when=move || !shared.highlights(Part::Indexes) fallback=|| view! { <Term id="index"/> }>
@@ -180,6 +191,7 @@ fn Picture(
                         <i role="presentation"></i>
                         {move || fit.read().columns.iter().copied().map(heading).collect_view()}
                         {move || fit.read().slots.iter().map(|slot| view! { <span aria-hidden="true">{slot.heading()}</span> }).collect_view()}
+                        <Show when=has_spare_indexes><SpareSlots attr:aria-hidden="true"/></Show>
                         {move || side_titles(&beside.read())}
                         <Show when=move || shared.has(Feature::DataInRows)><DataHeading data/></Show>
                     </div>

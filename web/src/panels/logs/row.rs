@@ -140,9 +140,7 @@ pub(super) fn Row(
             <For each=move || slot_lines.get() key=|line| *line let:line>
                 <i class="slot" role="presentation" style:grid-column=format!("{line} / span 1")></i>
             </For>
-            <Show when=has_spare_slots>
-                <i class="spare" role="presentation" inner_html=SLOT.repeat(SPARE_SLOTS_MAX)></i>
-            </Show>
+            <Show when=has_spare_slots><SpareSlots/></Show>
             {move || shared.has(Feature::Moves).then(|| log_targets(node, column))}
             <i class="log-earlier" style=("--end", line_after) aria-hidden="true" hidden=move || row.read().last == 0></i>
             {frames}
@@ -282,4 +280,10 @@ fn compared(Compared { entry, agrees, .. }: Compared) -> AnyView {
 pub fn equality_sign(agrees: bool) -> impl IntoView {
     let lines = if agrees { "M3 5.7h10M3 10.3h10" } else { "M3 5.7h10M3 10.3h10M10.5 2L5.5 14" };
     view! { <svg class="log-sign" viewBox="0 0 16 16" data-agrees=agrees.to_string()><path d=lines></path></svg> }
+}
+
+/// Empty cells. The style sheet shows as many as fit.
+#[component]
+pub(super) fn SpareSlots() -> impl IntoView {
+    view! { <i class="spare" role="presentation" inner_html=SLOT.repeat(SPARE_SLOTS_MAX)></i> }
 }
