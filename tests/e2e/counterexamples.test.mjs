@@ -77,7 +77,12 @@ pageTest("A rule that only keeps the cluster moving says so, and shows what its 
   const card = page.locator(".case, .foot");
   await card.getByText("Nobody gets a wrong answer").waitFor();
   await card.getByText("but nobody leads").waitFor();
-  assert.ok(await card.getByRole("button", { name: "Find another" }).isDisabled());
+  assert.equal(await card.getByRole("button", { name: "Find another" }).count(), 0);
+  await card.getByRole("button", { name: "All rules" }).click();
+  const boxes = (rule) => page.locator("li", { has: page.locator(`[data-rule="${rule}"]`) }).getByRole("checkbox");
+  await boxes("one-vote-per-term").waitFor();
+  assert.equal(await boxes("higher-term-adopted").count(), 0);
+  await page.keyboard.press("Escape");
   await card.getByRole("button", { name: "Keep the rule" }).click();
   await page.locator("[data-compare] .compare-role[data-differs=true]").first().waitFor();
 });

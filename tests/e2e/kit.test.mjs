@@ -61,6 +61,23 @@ pageTest("The buttons of the strip and of the form are about as high as a field"
 
 pageTest("With the laboratory's tools, the bar of a lesson keeps one row", { fragment: "#lesson=5.2" }, async ({ page }) => {
   await page.getByRole("button", { name: "Show everything" }).click();
+  await assertOneRow(page);
+});
+
+pageTest("A teacher's task has Split if the teacher has used it, and its bar keeps one row", { fragment: "#s=default&t=856473&view=play" }, async ({ page }) => {
+  await page.getByRole("button", { name: "Split the network" }).click();
+  await page.getByRole("button", { name: "Share" }).click();
+  await page.getByRole("button", { name: /^Make a lesson/ }).click();
+  const dialog = page.getByRole("dialog", { name: "Make a lesson of this run" });
+  await dialog.getByLabel("A question and a task").check();
+  for (const field of await dialog.locator(".author-fields textarea").all()) await field.fill("Split them.");
+  await dialog.getByRole("button", { name: "Try it" }).click();
+  await page.locator('.lesson-step[title="Task"]').click();
+  await page.getByRole("button", { name: "Split the network" }).waitFor();
+  await assertOneRow(page);
+});
+
+async function assertOneRow(page) {
   for (const viewport of [{ width: 1440, height: 900 }, { width: 1280, height: 720 }, { width: 1024, height: 768 }]) {
     await page.setViewportSize(viewport);
     await frame(page);
@@ -68,7 +85,7 @@ pageTest("With the laboratory's tools, the bar of a lesson keeps one row", { fra
     const main = await page.locator(".lesson-next").boundingBox();
     assert.ok(main.y < first.y + first.height, `at ${viewport.width} pixels`);
   }
-});
+}
 
 pageTest("At 400 %, the header keeps one row when its tick appears", { fragment: "#s=default&t=3000000&view=play", viewport: { width: 320, height: 256 } }, async ({ page }) => {
   const views = await page.locator(".views").boundingBox();

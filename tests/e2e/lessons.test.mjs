@@ -172,6 +172,13 @@ pageTest("The main button plays a task with the timeout that its fields show", {
   assert.equal(await shortest.inputValue(), "1500");
 });
 
+pageTest("Show me fills in the timeout, and says so", { fragment: "#lesson=4.6", viewport: LAPTOP }, async ({ page }) => {
+  await press(page, "Show me");
+  await says(page, "The election timeout is now");
+  await eventually(page, "the fields follow", () => [...document.querySelectorAll(".timer-settings input")].map((it) => it.value).join() === "1500,3000");
+  for (const part of [".timer-settings", ".lesson-state"]) assert.ok(await isInSight(page.locator(part)), part);
+});
+
 pageTest("A task offers the action that it needs, and ticks its parts", { fragment: "#lesson=13.5" }, async ({ page }) => {
   await select(page, "node-0");
   await menu(page, "node-0").getByRole("button", { name: "Remove", exact: true }).click();

@@ -84,7 +84,7 @@ pageTest("A double click sends one write, and a key of spaces is refused in our 
   await holds(page, "marks", "xy");
 });
 
-pageTest("On a phone, a late refusal and a lost write are told in whole words", PHONE, async ({ page }) => {
+pageTest("On a phone, a late refusal is told in whole words", PHONE, async ({ page }) => {
   const { old } = await split(page);
   const card = page.locator('[data-client="you"]');
   await send(page, "Get", { key: "city", ask: old });
@@ -97,9 +97,7 @@ pageTest("On a phone, a late refusal and a lost write are told in whole words", 
   const { x, y, width, height } = await card.boundingBox();
   assert.ok(await page.evaluate(([x, y]) => document.elementFromPoint(x, y).matches(".stage-svg"), [x + width / 2, y + height / 2]));
   await page.getByText("Your earlier request to get “city”: refused, so nothing was read.").waitFor({ state: "attached" });
-
-  await send(page, "Set", { key: "city", value: "Pune" });
-  await card.getByText("1 not committed", { exact: true }).waitFor();
+  await page.getByText("Not committed, and in no log: city = Bern.").waitFor({ state: "attached" });
 });
 
 pageTest("A read that times out, and a compare-and-set that fails, say so", LAPTOP, async ({ page }) => {

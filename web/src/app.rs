@@ -161,6 +161,9 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
     let has_experiment = use_run().view(Refresh::Event, |session| {
         session.screen().has(Feature::Experiments) && has_experiments(session)
     });
+    // Only a teacher's task and a lesson with the laboratory have both.
+    let has_many_tools =
+        move || shared.is_led_by(Leads::Lesson) && shared.shows(Part::WhatIf) && shared.shows(Part::Requests);
     let lesson = provide_lesson();
     provide_counterexample();
     FocusAfterMove::provide();
@@ -186,6 +189,8 @@ fn Panels(news: RwSignal<String>) -> impl IntoView {
             class:has-side=move || shared.has(Feature::SidePanel)
             class:has-card=move || shared.has(Feature::Card)
             class:has-course=move || shared.is_led_by(Leads::Course)
+            class:has-many-tools=has_many_tools
+            class:has-form=move || shared.has_form.get()
             class:has-many-servers=move || has_many_servers.get()
             class:asks-about-logs=move || figure.get() == Some(QuestionFigure::Logs)
             class:explains-message=explains_message

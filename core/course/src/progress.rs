@@ -22,6 +22,9 @@ pub struct Progress {
     /// The progress in each lesson that was begun, by the name of the lesson. A question has the name of its sheet, a dot,
     /// and its own.
     pub lessons: BTreeMap<String, LessonProgress>,
+    /// The name of the lesson or the question at which the student has stopped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub latest: Option<String>,
     /// The number of the last random question that was answered.
     #[serde(default)]
     pub practice: u64,
@@ -127,6 +130,7 @@ impl Progress {
     /// Adds a file, which may be older or newer. Each lesson goes on at the later of the two steps.
     pub fn add_file(&mut self, file: &Progress) {
         self.add_results(file);
+        self.latest = self.latest.take().or_else(|| file.latest.clone());
         for (name, theirs) in &file.lessons {
             self.lessons.entry(name.clone()).and_modify(|ours| ours.at = ours.at.max(theirs.at));
         }
@@ -136,6 +140,9 @@ impl Progress {
     /// then is the latest, even if it is a step back.
     pub fn add_changes(&mut self, before: &Progress, now: &Progress) {
         self.add_results(now);
+        if now.latest != before.latest {
+            self.latest.clone_from(&now.latest);
+        }
         for (name, changed) in &now.lessons {
             if before.lessons.get(name).map_or(0, |lesson| lesson.at) != changed.at {
                 self.lessons.entry(name.clone()).and_modify(|ours| ours.at = changed.at);

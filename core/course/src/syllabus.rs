@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 
 use serde::{Deserialize, Serialize};
 
+use crate::attempt::{pages, steps};
 use crate::lesson::{self, Lesson, Sheet};
 use crate::parts::{Part, Parts};
 use crate::progress::{LessonProgress, Progress, Series};
@@ -134,6 +135,22 @@ impl Syllabus {
             }
             Unit::Practice(_) | Unit::Decision(_) | Unit::Own => None,
         }
+    }
+
+    /// The lesson or the question at which the student has stopped, in this visit or an earlier one.
+    pub fn latest(&self) -> Option<Unit> {
+        let lessons = (0..self.lessons().len()).map(Unit::Lesson);
+        let questions = (0..self.sheets().len()).flat_map(|sheet| {
+            (0..self.questions(sheet).len()).map(move |question| Unit::Question { sheet, question })
+        });
+        lessons.chain(questions).find(|unit| self.name(*unit) == self.progress.latest)
+    }
+
+    /// Whether the student has come to the last page of this lesson, perhaps by skipping its tasks.
+    pub fn is_read_through(&self, unit: Unit) -> bool {
+        let Unit::Lesson(number) = unit else { return false };
+        let (name, lesson) = &self.lessons()[number];
+        steps(lesson, &pages(lesson)).last().is_some_and(|last| self.progress_in(name).at >= *last)
     }
 
     /// The lesson or the question; `None` if the course does not have it.

@@ -63,6 +63,13 @@ pub enum Breaks {
     Pace,
 }
 
+impl Breaks {
+    /// Whether a guarantee is violated, and not only progress is missing.
+    pub fn is_guarantee(self) -> bool {
+        matches!(self, Breaks::Safety | Breaks::Client)
+    }
+}
+
 /// Marks English that the page translates.
 macro_rules! translatable {
     ($words:literal) => {

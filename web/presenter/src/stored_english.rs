@@ -5,6 +5,7 @@
 //! Also, `faq/mod.rs` of that crate recognises a common question without a run by its wording.
 
 use mini_raft_course::counterexample::Aim;
+use mini_raft_sim::cluster::Setup;
 use mini_raft_sim::scenario::Scenario;
 
 /// The name of Play's scenario, and its description for each script of its client.
@@ -17,6 +18,10 @@ pub(crate) const ABOUT_NAMES: &str = "Five servers run Raft as the paper describ
                                       CheckQuorum. A client changes a name until you send a request.";
 /// The name that [`TypedLogs::by_hand`](mini_raft_course::typed_logs::TypedLogs::by_hand) gives.
 const BY_HAND: &str = "By hand";
+/// The name of a scenario whose own name the new settings have made false.
+const NEUTRAL: &str = "A run with other settings";
+/// The numbers of servers that a name may have, from one on.
+const COUNTS: [&str; 9] = ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
 /// The end of the name of a scenario whose settings were changed.
 const CHANGED: &str = ", changed";
 /// The beginning of the name of a counterexample.
@@ -31,6 +36,7 @@ pub(crate) enum GivenName {
     Play,
     PlayWithoutCount,
     ByHand,
+    Neutral,
 }
 
 impl GivenName {
@@ -40,6 +46,7 @@ impl GivenName {
         let given = match original.unwrap_or(stored) {
             PLAY => GivenName::Play,
             BY_HAND => GivenName::ByHand,
+            NEUTRAL => GivenName::Neutral,
             name if without_count(PLAY).as_deref() == Some(name) => GivenName::PlayWithoutCount,
             _ => return None,
         };
@@ -54,9 +61,21 @@ pub(crate) fn without_count(stored: &str) -> Option<String> {
         .then(|| stored.replacen("Five servers", "Servers", 1))
 }
 
-/// Returns the name for a scenario with other settings. A second change keeps it.
-pub(crate) fn changed_name(name: &str) -> String {
-    [name.trim_suffix(CHANGED), CHANGED].concat()
+/// Returns the name for a scenario with other settings. A second change keeps it. A name is dropped if it counts the
+/// servers and their number has changed, or says "without" and something was switched on.
+pub(crate) fn changed_name(original: &Scenario, new: &Setup) -> String {
+    let (name, old) = (original.name.trim_suffix(CHANGED), &original.setup);
+    let says = |words: &[&str]| {
+        name.split(' ').any(|word| words.iter().any(|known| word.eq_ignore_ascii_case(known)))
+    };
+    let has_more = old.without.iter().any(|rule| !new.without.contains(rule))
+        || new.config.pre_vote > old.config.pre_vote;
+    let has_old_count = old.nodes != new.nodes && says(&COUNTS);
+    match without_count(name) {
+        Some(shorter) if has_old_count => shorter + CHANGED,
+        _ if has_old_count || name == NEUTRAL || (has_more && says(&["without"])) => NEUTRAL.to_owned(),
+        _ => [name, CHANGED].concat(),
+    }
 }
 
 /// Returns the aim of the counterexample in a link.

@@ -51,6 +51,8 @@ impl Default for RunOf {
 pub(super) struct Script<'l> {
     pub(super) start: &'l StartingPoint,
     pub(super) steps: &'l [Step],
+    /// The election timeout that the steps need, if it is not that of the start.
+    pub(super) timeout: Option<(Micros, Micros)>,
     pub(super) until: Micros,
     pub(super) checks: Vec<Check>,
 }
@@ -108,6 +110,12 @@ impl Attempt {
         }
         self.state.was_shown = false;
         Some(self.new_run(&start, start.at))
+    }
+
+    /// The settings with which the solution begins the current task, if it needs other timers.
+    pub fn setup_of_solution(&self) -> Option<Setup> {
+        let script = self.script();
+        script.timeout.map(|_| script.start.with_timeout(script.timeout).scenario.setup)
     }
 
     /// Returns to a saved state. The new run is at its beginning, and has the same judges as the saved one. Returns
@@ -223,16 +231,16 @@ impl<'l> Script<'l> {
             RunOf::Task(task) => {
                 let task = &lesson.tasks[task];
                 let start = task.start.as_ref().unwrap_or(&lesson.start);
-                Script { start, steps: &task.solution, until: task.until, checks: checklist::checks(task) }
+                let (steps, timeout) = (&task.solution, task.solution_timeout);
+                Script { start, steps, timeout, until: task.until, checks: checklist::checks(task) }
             }
             RunOf::Cards(scene) => {
                 let checks = judged_pages(lesson, scene).map(|(_, check)| check.clone()).collect();
-                match scene.map(|scene| &lesson.scenes[scene]) {
-                    Some(own) => Script { start: &own.start, steps: &own.steps, until: own.until, checks },
-                    None => {
-                        Script { start: &lesson.start, steps: &lesson.steps, until: lesson.until, checks }
-                    }
-                }
+                let (start, steps, until) = match scene.map(|scene| &lesson.scenes[scene]) {
+                    Some(own) => (&own.start, &own.steps, own.until),
+                    None => (&lesson.start, &lesson.steps, lesson.until),
+                };
+                Script { start, steps, timeout: None, until, checks }
             }
         }
     }
@@ -248,8 +256,10 @@ impl<'l> Script<'l> {
 
     /// Returns when each check comes true.
     pub(super) fn times(&self) -> Vec<Option<Micros>> {
+        let start = &self.start.with_timeout(self.timeout);
         // A student's command comes after everything else at its moment, unlike a step of a scenario.
-        let timeline = self.play_to(self.until, &mut Vec::new());
+        let timeline =
+            Script { start, checks: self.checks.clone(), ..*self }.play_to(self.until, &mut Vec::new());
         timeline.present().judges().iter().map(Judge::met_at).collect()
     }
 

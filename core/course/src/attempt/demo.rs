@@ -14,10 +14,13 @@ use mini_raft_sim::scenario::Step;
 
 use super::pace::Pace;
 use super::{Attempt, Page};
+use crate::moves::by_hand::is_for_moves;
 use crate::parts::Part;
 
 /// A command may move the run a microsecond past its step, and several commands can share a moment.
 const SHIFT_MAX: Micros = Micros(100);
+/// The real time in which a student reads about one move of *Show me*, in seconds.
+const READING_S: f64 = 2.0;
 
 /// A demonstration in progress.
 pub struct Demo {
@@ -25,6 +28,8 @@ pub struct Demo {
     steps: VecDeque<Step>,
     until: Micros,
     pace: Pace,
+    /// When the latest moves were made, and how many. `None` if the card does not name moves.
+    named: Option<(Micros, u32)>,
 }
 
 /// What a demonstration does next.
@@ -47,6 +52,7 @@ impl Attempt {
         self.state.own_moves.clear();
         let (steps, until) = self.steps_of_page(run.now());
         let mut demo = Demo::new(run, steps, until);
+        demo.named = (self.state.was_shown && !is_for_moves(run.world())).then_some((run.now(), 0));
         // The usual pace would hurry past the heartbeats.
         if self.introduced_by(self.page()).has(Part::Heartbeats) {
             demo.pace = Pace::even(run.now(), until);
@@ -57,6 +63,14 @@ impl Attempt {
     /// The steps that a new demonstration of the current page would do.
     pub fn steps_to_demonstrate(&self) -> Vec<Step> {
         self.steps_of_page(self.start_time()).0
+    }
+
+    /// The commands that *Show me* has given last in a run with this journal: all those of one moment.
+    pub fn latest_shown_commands(&self, journal: &[(Micros, Command)]) -> Vec<&Command> {
+        let script = self.script();
+        let made = journal.len().saturating_sub(script.start.scenario.steps.len()).min(script.steps.len());
+        let latest = script.steps[..made].chunk_by(|step, next| step.at == next.at).next_back();
+        latest.unwrap_or_default().iter().map(|step| &step.command).collect()
     }
 
     /// Whether a run with this journal has steps that the lesson does not make, or lacks one of an earlier page.
@@ -85,7 +99,7 @@ impl Attempt {
 impl Demo {
     /// Prepares to do these steps in this run, and to play up to this moment.
     pub fn new(run: &Run, steps: Vec<Step>, until: Micros) -> Demo {
-        Demo { pace: Pace::of(run, &steps, until), steps: steps.into(), until }
+        Demo { pace: Pace::of(run, &steps, until), steps: steps.into(), until, named: None }
     }
 
     /// Whether the run has not passed a step that is still to do, nor the end.
@@ -96,7 +110,9 @@ impl Demo {
     /// Returns its speed at this moment, in simulated seconds for each real second.
     pub fn speed_at(&self, now: Micros) -> f64 {
         let (speed, _) = self.pace.at(now);
-        speed
+        // The next move waits until the latest ones have been read.
+        let Some((since, count @ 1..)) = self.named else { return speed };
+        speed.min((self.next_at() - since).as_millis_f64() / 1_000.0 / (READING_S * f64::from(count)))
     }
 
     /// Returns its speed while there is something to watch.
@@ -108,9 +124,10 @@ impl Demo {
     pub fn take_step(&mut self, now: Micros) -> DemoStep {
         let next = self.next_at();
         if now < next {
-            let (speed, changes_at) = self.pace.at(now);
-            return DemoStep::Play { until: next.min(changes_at), speed };
+            let (_, changes_at) = self.pace.at(now);
+            return DemoStep::Play { until: next.min(changes_at), speed: self.speed_at(now) };
         }
+        self.named = self.named.map(|(since, count)| (next, if next == since { count + 1 } else { 1 }));
         self.steps.pop_front().map_or(DemoStep::End, |step| DemoStep::Execute(step.command))
     }
 

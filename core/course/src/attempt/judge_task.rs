@@ -7,7 +7,8 @@
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::checked_run::Run;
 use mini_raft_sim::cluster::Command;
-use mini_raft_sim::judge::Standing;
+use mini_raft_sim::judge::{Judge, Standing};
+use mini_raft_sim::scenario::Unmet;
 
 use super::begin_run::{RunOf, judged_pages};
 use super::checklist::checklist;
@@ -46,7 +47,7 @@ impl Attempt {
     pub fn judge(&mut self, run: &Run) -> bool {
         // Ask the judge directly: `standing` would also work out what is still unmet.
         let mut met_at = self.judge_index().and_then(|index| run.judges().get(index)?.met_at());
-        if met_at.is_some() && self.has_wrong_steps(run) {
+        if met_at.is_some() && (self.has_wrong_steps(run) || self.has_solved_itself(run)) {
             met_at = None;
         }
         let has_changed = met_at != self.met_at;
@@ -60,6 +61,17 @@ impl Attempt {
             return true;
         }
         has_changed
+    }
+
+    /// Whether the current task came true before the student did anything, although its solution has moves. On a lossy
+    /// network, for example, leaders change by themselves.
+    pub fn has_solved_itself(&self, run: &Run) -> bool {
+        let (Page::Task(_), Some(judge)) = (self.page(), self.judge_index()) else { return false };
+        let Some(met_at) = run.judges().get(judge).and_then(Judge::met_at) else { return false };
+        let script = self.script();
+        let scenario = &script.start.scenario;
+        let has_acted = run.journal().get(scenario.steps.len()).is_some_and(|(at, _)| *at <= met_at);
+        !has_acted && !script.steps.is_empty() && *run.world().setup() == scenario.setup
     }
 
     /// When the current card or task came true, as of the last [`Attempt::judge`].
@@ -77,6 +89,9 @@ impl Attempt {
                     .any(|(_, status)| status.is_failed()) =>
             {
                 Standing::Failed(unmet)
+            }
+            (Standing::Met(_), _) if self.has_solved_itself(run) => {
+                Standing::Failed(Unmet { expected: "a move".to_owned(), found: "none".to_owned() })
             }
             (standing, _) => standing,
         })

@@ -37,6 +37,7 @@ use self::begin_run::{RunOf, card_times};
 pub use self::demo::{Demo, DemoStep};
 pub use self::out_of_reach::Obstacle;
 pub use self::own_actions::{Rest, cuts, end_of_requests};
+pub(crate) use self::pages::steps;
 pub use self::pages::{Page, pages};
 pub use self::shown_moves::ShownMoves;
 use crate::answer::{AnswerPart, is_same_answer};
@@ -116,7 +117,7 @@ impl Attempt {
     /// Opens a lesson with the progress that the student has in it.
     pub fn new(lesson: Lesson, progress: LessonProgress) -> Attempt {
         let pages = pages(&lesson);
-        let steps = pages::steps(&lesson, &pages);
+        let steps = steps(&lesson, &pages);
         let card_times = card_times(&lesson);
         let state = AttemptState { progress, ..AttemptState::default() };
         let case_at = lesson.moment_of_case();

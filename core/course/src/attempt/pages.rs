@@ -49,7 +49,7 @@ pub fn pages(lesson: &Lesson) -> Vec<Page> {
 
 /// Returns the step of each page, counted from 0. All pages of a card are one step, and the answer belongs to the step
 /// before it. So a link keeps its meaning when a card gets more pages.
-pub(super) fn steps(lesson: &Lesson, pages: &[Page]) -> Vec<usize> {
+pub(crate) fn steps(lesson: &Lesson, pages: &[Page]) -> Vec<usize> {
     let cards = &lesson.card_pages;
     let mut steps = Vec::with_capacity(pages.len());
     let mut steps_begun = 0;

@@ -26,7 +26,9 @@ impl Attempt {
     /// Whether the run with this journal shows the solution, so that it does not count as the student's.
     pub fn is_shown(&self, journal: &[(Micros, Command)]) -> bool {
         self.state.was_shown
-            && (!self.has_moves(journal) || journal.iter().any(|step| self.is_shown_move(step)))
+            && (!self.has_moves(journal)
+                || self.has_shown_timeout()
+                || journal.iter().any(|step| self.is_shown_move(step)))
     }
 
     /// Returns how much of the solution the run with this journal shows. `None` if the run is the student's.
@@ -34,7 +36,7 @@ impl Attempt {
         if !self.is_shown(journal) {
             return None;
         }
-        if !self.has_moves(journal) {
+        if !self.has_moves(journal) && !self.has_shown_timeout() {
             return Some(ShownMoves::None);
         }
         let whole_length = self.script().start.scenario.steps.len() + self.steps_to_demonstrate().len();
@@ -47,6 +49,11 @@ impl Attempt {
         if self.state.was_shown {
             self.state.own_moves.extend(self.as_move_of_solution(step));
         }
+    }
+
+    /// Whether *Show me* has set the timers, a move that stays until the task begins again.
+    fn has_shown_timeout(&self) -> bool {
+        self.task_of_run().is_some_and(|task| task.solution_timeout.is_some())
     }
 
     fn has_moves(&self, journal: &[(Micros, Command)]) -> bool {

@@ -121,6 +121,9 @@ fn a_task_is_solved_when_its_judge_says_so_and_stays_solved() {
     for (mut attempt, mut timeline) in at_each(|page| matches!(page, Page::Task(_))) {
         let (Page::Task(task), name) = (attempt.page(), name(&attempt)) else { unreachable!() };
         assert_eq!(attempt.action(timeline.present()), Action::Play, "{name}");
+        if let Some(setup) = attempt.setup_of_solution() {
+            timeline = attempt.begin_task_with(&setup).expect("the task allows it").timeline;
+        }
         let solution = &attempt.lesson.tasks[task];
         play(Demo::new(timeline.present(), solution.solution.clone(), solution.until), &mut timeline);
         assert!(attempt.judge(timeline.present()), "{name}");

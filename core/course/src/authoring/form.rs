@@ -29,6 +29,8 @@ pub struct LessonForm {
     pub goal_name: String,
     /// What students read in place of that name, if it is not empty.
     pub own_goal_name: String,
+    /// The [`LessonForm::goal`] for which those words were typed. Empty if that is not known.
+    pub described_goal: String,
     /// Whether the task forbids the big moves of a run by hand.
     pub only_small_moves: bool,
     pub hints: String,
@@ -89,6 +91,12 @@ impl LessonForm {
     pub fn texts(&self) -> LessonForm {
         let LessonForm { title, idea, cards, ask, because, say, own_goal_name, hints, .. } = self.clone();
         LessonForm { title, idea, cards, ask, because, say, own_goal_name, hints, ..LessonForm::default() }
+    }
+
+    /// The author's words for the chosen goal. Words for another goal would be false.
+    pub fn own_words(&self) -> &str {
+        let is_for_goal = self.described_goal.is_empty() || self.described_goal == self.goal;
+        if is_for_goal { &self.own_goal_name } else { "" }
     }
 
     /// Whether students watch the solution before their task, because it answers the question.

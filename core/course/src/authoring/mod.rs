@@ -95,7 +95,7 @@ impl Outline {
 
     /// Returns the names that make one line of all parts of the goal. Empty if there is no task, or its goal has no name.
     fn part_names(&self, form: &LessonForm) -> Vec<Option<String>> {
-        let name = match form.own_goal_name.trim() {
+        let name = match form.own_words().trim() {
             "" => as_label(&form.goal_name),
             own => own.to_owned(),
         };

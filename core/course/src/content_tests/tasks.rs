@@ -38,7 +38,9 @@ fn nothing_and_wrong_attempts(task: &Task) -> impl Iterator<Item = &[Step]> {
 fn every_solution_achieves_its_task() {
     for (stem, lesson) in lessons() {
         for (number, task) in tasks(&lesson) {
-            let standing = attempt(&lesson, task, &task.solution, None).standing(0);
+            let start = task.start.as_ref().unwrap_or(&lesson.start).with_timeout(task.solution_timeout);
+            let begun = Task { start: Some(start), ..task.clone() };
+            let standing = attempt(&lesson, &begun, &task.solution, None).standing(0);
             assert_matches!(standing, Some(Standing::Met(_)), "{stem}, task {number}");
             let forbidden = task.solution.iter().find_map(|step| task.forbids(&step.command));
             assert_eq!(forbidden, None, "{stem}, task {number}");

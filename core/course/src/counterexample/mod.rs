@@ -9,7 +9,7 @@ mod search;
 mod stored;
 
 pub use cards::{CardStep, card};
-pub use search::{search, shrink};
+pub use search::{passes_with_all_rules, search, shrink};
 pub use stored::{name, stored};
 
 use mini_raft_protocol::time::Micros;

@@ -6,7 +6,7 @@ use mini_raft_sim::scenario::{Check, Expect, Scenario};
 use mini_raft_sim::swarm::{self, Exercise, Finding, Wrong, examine, minimize};
 
 use super::continuation::with_random_continuation;
-use super::{Aim, is_visible, stored};
+use super::{Aim, is_visible, kept, stored};
 
 /// Runs the random scenario of this seed without the rules. Returns the scenario and its problem, if it shows what the
 /// rules prevent.
@@ -45,6 +45,13 @@ pub fn shrink(found: &(Scenario, Finding), runs_max: u64) -> Scenario {
         scenario.expect.clear();
     }
     scenario
+}
+
+/// Whether a run that goes wrong is evidence against its missing rules: with all rules, it does not. Lost disks, for
+/// example, can break a guarantee whatever the rules are.
+pub fn passes_with_all_rules(scenario: &Scenario) -> bool {
+    examine(&Scenario { setup: kept(&scenario.setup), ..scenario.clone() }, &mut Exercise::default())
+        .is_none()
 }
 
 /// Returns an expectation that is always met, and permits all violations that nobody sees.

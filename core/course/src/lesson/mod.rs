@@ -189,6 +189,8 @@ pub struct Task {
     pub hints: Vec<String>,
     /// Steps that achieve it.
     pub solution: Vec<Step>,
+    /// The election timeout with which the solution begins the task, if it needs another one.
+    pub solution_timeout: Option<(Micros, Micros)>,
     /// Attempts that look good and do not achieve it.
     pub wrong: Vec<WrongAttempt>,
     /// The end of the runs with the solution, which has achieved the task by then, and with the wrong attempts.
@@ -304,6 +306,14 @@ impl StartingPoint {
     /// Returns the start of a run without sites.
     pub(crate) fn new(scenario: Scenario, at: Micros) -> StartingPoint {
         StartingPoint { scenario, at, sites: Vec::new() }
+    }
+
+    /// Returns the same start with this election timeout, if one is given.
+    pub(crate) fn with_timeout(&self, timeout: Option<(Micros, Micros)>) -> StartingPoint {
+        let mut start = self.clone();
+        let config = &mut start.scenario.setup.config;
+        config.election_timeout = timeout.unwrap_or(config.election_timeout);
+        start
     }
 
     /// The steps of the scenario, and then these.

@@ -251,6 +251,12 @@ fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<Task> {
     let hints = object.required("hints").one_or_more(HINTS, sentence);
     let solution = steps(&object.required("solution"), &bounds);
     let start = own_start.as_ref().unwrap_or(lesson);
+    let field = object.optional("solution_timeout_ms");
+    let solution_timeout =
+        field.millis_range((start.scenario.setup.config.heartbeat + Micros(1), limits::SPAN));
+    if solution_timeout.is_some() && !start.scenario.steps.is_empty() {
+        return field.wrong("a task can begin with another timeout only if its scenario has no steps");
+    }
     let only_moves = limit(&object.optional("only_moves"), start, &solution, |made| made == Made::LetRun);
     let only_small_moves =
         limit(&object.optional("only_small_moves"), start, &solution, |made| made.is_big());
@@ -275,6 +281,7 @@ fn task(field: &Field<'_>, lesson: &StartingPoint) -> Option<Task> {
         only_small_moves: only_small_moves?,
         hints: hints?,
         solution,
+        solution_timeout,
         wrong: wrong?,
         until: bounds.until,
     })

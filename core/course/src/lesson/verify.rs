@@ -29,7 +29,7 @@ impl Lesson {
             }
         }
         for (number, task) in self.tasks.iter().enumerate() {
-            let start = task.start.as_ref().unwrap_or(&self.start);
+            let start = task.start.as_ref().unwrap_or(&self.start).with_timeout(task.solution_timeout);
             match start.play(&task.solution, vec![task.when.clone()], task.until) {
                 None => mistakes.add(format!("tasks[{number}].until_ms"), &too_long),
                 Some(run) if run.judges().iter().any(|judge| judge.met_at().is_some()) => {}

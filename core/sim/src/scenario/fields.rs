@@ -213,7 +213,7 @@ impl<'v> Field<'v> {
     }
 
     /// Reads `[min, max]` in milliseconds. Both must be in `limits`, and `min` must not be above `max`.
-    pub(crate) fn millis_range(&self, limits: (Micros, Micros)) -> Option<(Micros, Micros)> {
+    pub fn millis_range(&self, limits: (Micros, Micros)) -> Option<(Micros, Micros)> {
         let ends = self.list(2)?;
         let [low, high] = ends.as_slice() else {
             return self.wrong("expected two numbers, [min, max]");
@@ -363,6 +363,7 @@ fn describe(value: &Value) -> String {
         Value::Null => "null".to_owned(),
         Value::Bool(value) => value.to_string(),
         Value::Number(number) => format!("the number {number}"),
+        Value::String(text) if text.is_empty() => "an empty text".to_owned(),
         Value::String(text) => format!("the string {}", quote(text)),
         Value::Array(_) => "a list".to_owned(),
         Value::Object(_) => "an object".to_owned(),

@@ -93,7 +93,7 @@ mod tests {
     fn an_invalid_value_is_reported_with_its_path() {
         for (path, typed, expected) in [
             ("nodes", "10", "nodes: expected a whole number from 1 to 9, found the number 10"),
-            ("nodes", "", "nodes: expected a whole number from 1 to 9, found the string \"\""),
+            ("nodes", "", "nodes: expected a whole number from 1 to 9, found an empty text"),
             ("nodes", "3,\"seed\":1", "nodes: expected a whole number from 1 to 9, found"),
             ("nodes", "007", "nodes: expected a whole number"),
             ("config.heartbeat_ms", "[1]", "config.heartbeat_ms: expected a number from 1 to 3600000, found"),

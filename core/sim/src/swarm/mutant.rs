@@ -1,6 +1,6 @@
 //! Mutants: runs without one rule of Raft, which show that the search finds the bugs that the rule prevents.
 
-use mini_raft_protocol::{Breaks, Rule};
+use mini_raft_protocol::Rule;
 
 use super::coverage::Exercise;
 use super::examine::{Finding, Wrong, examine};
@@ -34,9 +34,6 @@ impl Wrong {
     /// Whether this is the kind of failure that the rule prevents: for a rule of safety or of clients a violated
     /// property, for a rule of liveness or pace missing progress.
     pub fn fits(self, rule: Rule) -> bool {
-        match rule.breaks() {
-            Breaks::Safety | Breaks::Client => matches!(self, Wrong::Broken(_)),
-            Breaks::Liveness | Breaks::Pace => self == Wrong::Stuck,
-        }
+        if rule.breaks().is_guarantee() { matches!(self, Wrong::Broken(_)) } else { self == Wrong::Stuck }
     }
 }

@@ -46,7 +46,11 @@ impl Analysis<'_> {
                 EventKind::Return { client, .. } if acts_for_visitor(client) => {
                     Some(Announcement::Answer(event.clone().into()))
                 }
-                _ => begins_election(event).then_some(Announcement::Election),
+                _ if begins_election(event) => Some(Announcement::Election),
+                _ => self
+                    .fate_of_scripted_writes(event)
+                    .filter(|fate| news.as_ref() != Some(fate))
+                    .map(Announcement::News),
             };
             if let Some(news) = news {
                 // For example, "partitioned" replaces the news of the first link that was cut.

@@ -9,14 +9,13 @@ use mini_raft_sim::kv::{Op, Outcome};
 
 use super::data::{command, op_of};
 use super::news::{CommitKind, News};
-use super::requests::SCRIPTED_CLIENT;
 use super::{Analysis, servers};
-use crate::msg::is_you;
+use crate::msg::{SCRIPTED_CLIENT, is_you};
 
 impl Analysis<'_> {
     /// Returns the news that a leader has committed the entries after `from`, up to `to`. It is about the first of these
     /// that applies: a write that a retry has brought back, a finished change of members, the user's write of an earlier
-    /// term, an unconfirmed write of the scripted client, the user's command, and the last entry.
+    /// term, unconfirmed writes of the scripted client, the user's command, and the last entry.
     pub(super) fn news_of_commit(self, event: &Event, from: Index, to: Index) -> Option<News> {
         let leader = event.node?;
         let last = EntryId { term: event.term, index: to };
@@ -57,7 +56,7 @@ impl Analysis<'_> {
             return Some(unchanged(op, true).unwrap_or(news));
         }
 
-        if let Some(news) = self.fate_of_scripted_write(event, to) {
+        if let Some(news) = self.fate_of_scripted_writes(event) {
             return Some(news);
         }
 

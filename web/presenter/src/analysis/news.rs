@@ -133,10 +133,10 @@ pub enum News {
         leader: NodeId,
         op: Op,
     },
-    /// A new leader's first commit has decided a write of Play's scripted client, which was never confirmed.
-    ScriptedWriteDecided {
-        op: Op,
-        has_survived: bool,
+    /// A new leader's first commit has decided writes of Play's scripted client, which were never confirmed.
+    ScriptedWritesDecided {
+        survived: Vec<Op>,
+        lost: Vec<Op>,
     },
     SnapshotInstalled {
         node: NodeId,
@@ -205,7 +205,7 @@ impl News {
             | News::OldLeaderRepaired { .. }
             | News::Read(_)
             | News::RetryCommitted { .. }
-            | News::ScriptedWriteDecided { .. }
+            | News::ScriptedWritesDecided { .. }
             | News::SnapshotInstalled { .. } => Importance::Change,
             News::Violation => Importance::Violation,
             _ => Importance::Action,
@@ -232,6 +232,12 @@ impl<'a> Analysis<'a> {
     pub fn news_from(self, seq: u64, at: Micros) -> impl Iterator<Item = (News, u64)> {
         let events = self.major_events_since(seq, at).into_iter().rev();
         events.filter_map(move |event| Some((self.news_in(event)?, event.seq)))
+    }
+
+    /// Returns the fates of the scripted client's writes from the event `seq` on. The same commit may have other news too.
+    pub(crate) fn fates_from(self, seq: u64) -> impl Iterator<Item = (News, u64)> {
+        let events = self.major_events_since(seq, Micros::ZERO).into_iter().rev();
+        events.filter_map(move |event| Some((self.fate_of_scripted_writes(event)?, event.seq)))
     }
 
     /// Returns why a server has just stopped leading, if it has.

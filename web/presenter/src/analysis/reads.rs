@@ -24,15 +24,17 @@ pub(super) fn is_reading_at(world: &World, server: NodeId) -> bool {
     open.any(|operation| operation.to == server && matches!(operation.op, Op::Get { .. }))
 }
 
+/// Returns an answer that is on its way to the user. One to a read that has timed out does not count: nobody gets it.
 pub(super) fn answer_in_flight(world: &World) -> Option<ReadAnswer> {
-    world.flights().find_map(answer_in)
+    world.flights().find_map(|flight| answer_in(flight, world))
 }
 
-fn answer_in(flight: &Flight) -> Option<ReadAnswer> {
-    let NetworkPayload::Reply { client, answer, .. } = &*flight.payload else { return None };
+fn answer_in(flight: &Flight, world: &World) -> Option<ReadAnswer> {
+    let NetworkPayload::Reply { client, request, answer } = &*flight.payload else { return None };
     let ClientAnswer::Done { outcome: Outcome::Value(value), .. } = answer else { return None };
     let Endpoint::Node(server) = flight.from else { return None };
-    is_you(client).then(|| ReadAnswer { server, value: value.clone() })
+    let open = own_clients(world).find(|own| own.id() == client)?.operation()?;
+    (open.request == *request).then(|| ReadAnswer { server, value: value.clone() })
 }
 
 /// Returns the answer that reaches the user with this event.

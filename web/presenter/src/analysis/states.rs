@@ -26,12 +26,11 @@ use super::importance::Importance;
 use super::reads::{ReadAnswer, answer_in_flight, is_reading_at};
 use super::removed_server::{deposes_leaders, disruptive_server, has_missed_removal};
 use super::request_wait::{Wait, request_wait};
-use super::requests::SCRIPTED_CLIENT;
 use super::sides::joint_configuration;
-use super::tally::{last_old_entry, majority_of};
+use super::tally::{Voters, last_old_entry, majority_of};
 use super::votes::NoVote;
 use super::{Analysis, is_untracked, servers};
-use crate::msg::is_you;
+use crate::msg::{SCRIPTED_CLIENT, is_you};
 use crate::sort::sort_by_key;
 
 type Server = Node<Switchable>;
@@ -40,9 +39,9 @@ type Server = Node<Switchable>;
 #[derive(Clone, Debug, PartialEq)]
 pub enum State {
     /// Too few voters run with their disks.
-    TooFewRunning { running: usize, voters: usize, has_lost_disks: bool },
+    TooFewRunning { running: usize, voters: usize, of: Voters, has_lost_disks: bool },
     /// So many voters have lost their disks that the others are not a majority.
-    DisksLost { lost: usize, voters: usize },
+    DisksLost { lost: usize, voters: usize, of: Voters },
     /// Enough voters run, but the links let none of them win an election.
     Disconnected,
     /// No leader reaches a majority, and votes take longer than the timers.
@@ -437,10 +436,13 @@ fn deadlock(world: &World) -> Option<State> {
     let all: Vec<NodeId> = world.machines().iter().map(Machine::id).collect();
     let can_vote = |voter| voting_node(world, voter).is_some();
     let newest = servers(world).max_by_key(|node| node.log().last());
-    let voters = match newest.map(Server::configuration) {
-        Some(configuration) if !configuration.voters().is_empty() => configuration.undecided(can_vote),
-        // A new server that waits to be added knows no voters.
-        _ => &all[..],
+    // A new server that waits to be added knows no voters.
+    let configuration = newest.map(Server::configuration).filter(|known| !known.voters().is_empty());
+    let voters = configuration.map_or(&all[..], |configuration| configuration.undecided(can_vote));
+    let of = match configuration.filter(|configuration| configuration.is_joint()) {
+        Some(joint) if joint.outgoing() == voters => Voters::Old,
+        Some(_) => Voters::New,
+        None => Voters::All,
     };
     let running = voters.iter().filter(|voter| can_vote(**voter)).count();
     if voters.is_empty() || running >= majority_of(voters.len()) {
@@ -453,9 +455,9 @@ fn deadlock(world: &World) -> Option<State> {
     let lost = machines().filter(|machine| has_lost_disk(world, machine)).count();
     let can_return = machines().any(|machine| !can_vote(machine.id()) && !has_lost_disk(world, machine));
     if can_return && !lost_too_many_disks(world) {
-        Some(State::TooFewRunning { running, voters: voters.len(), has_lost_disks: lost > 0 })
+        Some(State::TooFewRunning { running, voters: voters.len(), of, has_lost_disks: lost > 0 })
     } else {
-        Some(State::DisksLost { lost, voters: voters.len() })
+        Some(State::DisksLost { lost, voters: voters.len(), of })
     }
 }
 

@@ -7,8 +7,8 @@
 //!
 //! `history/writes.rs` remembers which entries each write has made.
 
-use mini_raft_protocol::{Entry, EntryId, Fact, Index, Log};
-use mini_raft_sim::cluster::{Client, Event, EventKind, World};
+use mini_raft_protocol::{Entry, EntryId, Index, Log};
+use mini_raft_sim::cluster::{Client, Event, World};
 use mini_raft_sim::kv::{ClientId, Op};
 use mini_raft_sim::servers::log_of;
 
@@ -25,30 +25,6 @@ impl<'a> Analysis<'a> {
     /// Whether the request that began with the event `seq` is such a write. Another one may have the same key and value.
     pub(crate) fn is_lost_write(self, seq: u64) -> bool {
         self.writes().any(|write| write.sent.event == seq && is_lost(self.world, write))
-    }
-
-    /// Whether such a write was sent after the event `seq`.
-    pub(crate) fn has_lost_write_after(self, seq: u64) -> bool {
-        self.writes().any(|write| write.sent.event > seq && is_lost(self.world, write))
-    }
-
-    /// Returns the lost write that is the latest thing to tell the visitor: their last request, or one that a log has
-    /// removed since that request last moved on.
-    pub(crate) fn newly_lost_write(self) -> Option<&'a Op> {
-        let latest = self.user_requests().next()?;
-        let write = self.writes().filter(|write| is_lost(self.world, write)).last()?;
-        let is_new = write.sent.event == latest.number || self.is_removed_after(write, latest.last_event);
-        is_new.then_some(&write.op)
-    }
-
-    fn is_removed_after(self, write: &Write, seq: u64) -> bool {
-        let mut later = self.past.important.major_events().rev().take_while(|event| event.seq > seq);
-        later.any(|event| {
-            let EventKind::Fact(Fact::ConflictRemoved { ours, last, .. }) = event.kind else { return false };
-            write
-                .entries_before(event.seq)
-                .any(|entry| entry.term >= ours.term && (ours.index..=last).contains(&entry.index))
-        })
     }
 
     /// Returns the writes that a log has only because their client sent them again.
@@ -73,8 +49,9 @@ impl<'a> Analysis<'a> {
     /// Returns the write that becomes final with this commit, although its entry is from an earlier term.
     pub(super) fn inherited_write_in(self, commit: &Event) -> Option<&'a Op> {
         let is_inherited = |write: &&Write| {
-            committed_entry(self.world, write)
-                .is_some_and(|entry| entry.term < commit.term && write.is_decided_by(entry, commit.seq))
+            committed_entry(self.world, write).is_some_and(|entry| {
+                entry.term < commit.term && write.deciding_event(entry) == Some(commit.seq)
+            })
         };
         self.writes().filter(is_inherited).last().map(|write| &write.op)
     }
@@ -136,7 +113,7 @@ pub(super) fn final_entry(world: &World, write: &Write) -> Option<EntryId> {
 }
 
 /// Returns the first of the write's entries that is committed.
-fn committed_entry(world: &World, write: &Write) -> Option<EntryId> {
+pub(super) fn committed_entry(world: &World, write: &Write) -> Option<EntryId> {
     write.entries_before(world.event_count()).find(|entry| is_committed(world, *entry))
 }
 

@@ -1,5 +1,5 @@
-//! The writes of a whole branch: which entries each of the visitor's has made, and which keys were written first.
-//! The logs cannot tell that once entries have been removed or compacted.
+//! The writes of a whole branch: which entries each write of the visitor or of Play's scripted client has made, and
+//! which keys were written first. The logs cannot tell that once entries have been removed or compacted.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -11,10 +11,10 @@ use mini_raft_sim::kv::{ClientId, KvCommand, Op};
 
 use super::diagram_data::EventTime;
 use super::push_bounded;
-use crate::msg::is_you;
+use crate::msg::{SCRIPTED_CLIENT, is_you};
 
-/// Maximum number of the visitor's writes. The oldest are forgotten.
-const WRITES_MAX: usize = 100;
+/// Maximum number of writes. The oldest are forgotten.
+const WRITES_MAX: usize = 200;
 /// Maximum number of keys. Later ones are ignored.
 const KEYS_MAX: usize = 60;
 
@@ -26,7 +26,7 @@ pub struct WriteHistory {
     first_keys: Vec<(EventTime, EntryId, Arc<str>)>,
 }
 
-/// A write of the visitor.
+/// A write of the visitor or of the scripted client.
 #[derive(Clone, Debug)]
 pub(crate) struct Write {
     pub(crate) client: ClientId,
@@ -51,7 +51,7 @@ impl WriteHistory {
     pub(crate) fn observe(&mut self, event: &Event) {
         let time = EventTime::of(event);
         match &event.kind {
-            EventKind::Invoke { client, request, op } if is_you(client) => {
+            EventKind::Invoke { client, request, op } if is_followed(client) => {
                 let is_new = self.writes.back().is_none_or(|last| last.sent.event < event.seq);
                 if is_new && !matches!(op, Op::Get { .. }) {
                     let write = Write {
@@ -91,7 +91,12 @@ impl WriteHistory {
 
     /// Returns the writes that the visitor has sent before the event `seq`, in order.
     pub(crate) fn sent_before(&self, seq: u64) -> impl Iterator<Item = &Write> {
-        self.writes.iter().take_while(move |write| write.sent.event < seq)
+        self.writes.iter().filter(move |write| write.sent.event < seq && is_you(&write.client))
+    }
+
+    /// The same for the scripted client.
+    pub(crate) fn scripted_before(&self, seq: u64) -> impl DoubleEndedIterator<Item = &Write> {
+        self.writes.iter().filter(move |write| write.sent.event < seq && !is_you(&write.client))
     }
 
     /// Returns the keys that were written before the event `seq`, in the order of their first writes, each with its entry.
@@ -101,7 +106,7 @@ impl WriteHistory {
     }
 
     fn observe_appended(&mut self, entry: &Entry, time: EventTime) {
-        let Some(command) = command(entry).filter(|command| is_you(&command.client)) else { return };
+        let Some(command) = command(entry).filter(|command| is_followed(&command.client)) else { return };
         let write = self
             .writes
             .iter_mut()
@@ -136,11 +141,14 @@ impl Write {
         self.entries.iter().filter(move |entry| entry.appended.event < seq).map(|entry| entry.id)
     }
 
-    /// Whether the event `seq` is the first commit that reached the index of this entry.
-    pub(crate) fn is_decided_by(&self, id: EntryId, seq: u64) -> bool {
-        let entry = self.entries.iter().find(|entry| entry.id == id);
-        entry.and_then(|entry| entry.decided).is_some_and(|decided| decided.event == seq)
+    /// Returns the number of the first commit that reached the index of this entry.
+    pub(crate) fn deciding_event(&self, id: EntryId) -> Option<u64> {
+        Some(self.entries.iter().find(|entry| entry.id == id)?.decided?.event)
     }
+}
+
+fn is_followed(client: &ClientId) -> bool {
+    is_you(client) || &*client.0 == SCRIPTED_CLIENT
 }
 
 /// Returns the request in an entry.

@@ -131,6 +131,8 @@ pub struct NetworkUpdate {
 
 /// The client id of the requests that the user sends with the form. The page shows all their clients by this name.
 pub const YOU: &str = CLIENTS[0];
+/// The client of Play's scenario. Links only count its requests, so its name must never change.
+pub(crate) const SCRIPTED_CLIENT: &str = "app";
 
 /// Returns whether this client id stands for the user of the page.
 pub fn is_you(client: &ClientId) -> bool {

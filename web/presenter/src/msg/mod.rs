@@ -25,6 +25,7 @@ use mini_raft_protocol::Figure2Rule;
 
 pub use self::branch::{BranchMsg, Comparison};
 pub use self::by_hand::ByHandMsg;
+pub(crate) use self::cluster::SCRIPTED_CLIENT;
 pub use self::cluster::{ClusterMsg, MemberChange, NetworkUpdate, YOU, is_you};
 pub use self::counterexample::CounterexampleMsg;
 pub use self::course::CourseMsg;

@@ -54,17 +54,22 @@ impl PageSession {
             };
             return (why.to_owned(), true);
         }
-        let past = run.past();
-        let here = self.selection.event_here(run).and_then(|seq| past.event(seq));
-        let Some(event) = here.filter(|event| rules_in(event).contains(&rule)) else {
-            return (String::new(), false);
-        };
+        (self.event_of_chosen_rule().unwrap_or_default(), false)
+    }
+
+    /// Describes the event to which the click on a rule has led, while the run is there.
+    pub(crate) fn event_of_chosen_rule(&self) -> Option<String> {
+        let rule = self.view_options.chosen_rule()?;
+        let past = self.past();
+        let event = past
+            .event(self.selection.event_here(self.run())?)
+            .filter(|event| rules_in(event).contains(&rule))?;
         // The event of an old request is its arrival, but the fact after it tells more.
         let refusal = past.event(event.seq + 1).filter(|next| {
             next.cause == Some(event.seq)
                 && matches!(next.kind, EventKind::Fact(Fact::StaleTermIgnored { .. }))
         });
-        (text::event(refusal.unwrap_or(event)), false)
+        Some(text::event(refusal.unwrap_or(event)))
     }
 
     /// Opens the figure if the new run is its example, from whatever source. A changed one leaves the user's tab alone.

@@ -40,9 +40,14 @@ impl PageSession {
     /// Returns to the last run by hand, wherever that came from. Without one, it begins a lecture.
     pub(super) fn go_to_lecture(&mut self) {
         let last = self.player.slots.last_lecture().filter(|slot| *slot != RunSlot::Lecture);
-        let has_returned = last.is_some_and(|slot| self.go(&slot, PageMode::Play));
+        let has_returned =
+            last.is_some_and(|slot| self.go(&slot, PageMode::Play) && self.run().began_by_hand);
         if !has_returned {
             self.go_or_begin(RunSlot::Lecture, PageMode::Play, lecture_scenario());
+        }
+        // A tab that was open before an update may have stored a simulation in this slot.
+        if !self.run().began_by_hand {
+            self.player.load_at(Destination::Replacement, lecture_scenario(), None);
         }
     }
 

@@ -527,6 +527,7 @@ fn is_intervention(msg: &Msg) -> bool {
     matches!(
         msg,
         Msg::Cluster(_)
+            | Msg::MenuKey { .. }
             | Msg::Branch(_)
             | Msg::ByHand(_)
             | Msg::Playback(

@@ -2,7 +2,7 @@
 
 use mini_raft_course::faq::Control;
 use mini_raft_course::parts::Part;
-use mini_raft_sim::cluster::{EventKind, Flight, World};
+use mini_raft_sim::cluster::{Command, EventKind, Flight, World};
 use mini_raft_sim::timeline::{BranchId, Timeline};
 
 use super::cluster::commands;
@@ -102,6 +102,11 @@ impl PageSession {
     /// Whether the page shows the run of the open lesson.
     pub fn shows_lesson(&self) -> bool {
         self.course.lesson_of(self.run()).is_some()
+    }
+
+    /// Whether the page shows a teacher's task whose solution has such a move.
+    pub(super) fn has_teacher_made(&self, is_such: fn(&Command) -> bool) -> bool {
+        self.course.lesson_of(self.run()).is_some_and(|open| open.teachers_moves().any(is_such))
     }
 
     /// Whether the run belongs to a lesson, even if another mode than Learn shows it.

@@ -150,9 +150,14 @@ fn mark_as_changed(scenario: &mut Scenario, original: &Scenario) {
     scenario.expect.clear();
     // Without a rule, a run by hand stays one.
     scenario.key_moments = by_hand::fixed_key_moments(scenario);
-    let about = format!("{}, with other settings than its own.", text::scenario(&original.name));
+    let name = stored_english::changed_name(original, &scenario.setup);
+    let old_name = if name.strip_prefix(&original.name).is_some_and(|added| !added.is_empty()) {
+        &*original.name
+    } else {
+        ""
+    };
+    let about = format!("{}, with other settings than its own.", text::scenario(old_name));
     scenario.about = TypedNames::of(original).after(&about);
-    let name = stored_english::changed_name(&original.name);
     if name.chars().count() <= limits::LABEL_CHARS {
         scenario.name = name;
     }
@@ -212,7 +217,7 @@ fn form_with_errors(scenario: &Scenario, typed: TypedSettings, mistakes: Mistake
         if let Some(field) = field
             && !mistake.location.is_empty()
         {
-            view.field_errors[field] = mistake.problem;
+            view.field_errors[field] = text::labels::full_stop(&text::capital(mistake.problem));
         } else if view.error.is_empty() {
             view.error = conflict(scenario, &mistake, nodes);
         }

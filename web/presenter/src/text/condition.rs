@@ -169,9 +169,9 @@ fn present_copies(wanted: &EntryIs, world: &World) -> Option<String> {
     Some(match (count, wanted.times) {
         (0, 1) => tr!("No log has it now."),
         (_, 1) => trn!("1 log has it now.", "{count} logs have it now.", count),
-        (0, times) => tr!("No log has {times} such entries now."),
+        (0, times) => tr!("No log has {times} copies of it now."),
         (_, times) => {
-            trn!("1 log has {times} such entries now.", "{count} logs have {times} such entries now.", count)
+            trn!("1 log has {times} copies of it now.", "{count} logs have {times} copies of it now.", count)
         }
     })
 }
@@ -410,10 +410,10 @@ mod tests {
         };
         assert_eq!(note(&sample, "Rome", 1), "No log has it now.");
         assert_eq!(note(&sample, "Oslo", 1), "5 logs have it now.");
-        assert_eq!(note(&sample, "Oslo", 2), "No log has 2 such entries now.");
+        assert_eq!(note(&sample, "Oslo", 2), "No log has 2 copies of it now.");
         sample.set("city", "Oslo");
         sample.run_for(300);
-        assert_eq!(note(&sample, "Oslo", 2), "5 logs have 2 such entries now.");
+        assert_eq!(note(&sample, "Oslo", 2), "5 logs have 2 copies of it now.");
     }
 
     #[test]

@@ -113,6 +113,8 @@ pub fn fate(fate: &Fate, holders: &[Count]) -> String {
         threat(rival.node, fate.back)
     } else if fate.is_committed {
         tr!("It is committed.")
+    } else if fate.risk == Risk::Safe {
+        tr!("It can no longer be lost, although no leader knows that yet.")
     } else {
         tr!("No leader of this run has committed it.")
     };

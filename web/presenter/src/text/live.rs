@@ -14,6 +14,7 @@ pub const NOBODY_TO_ASK: Phrase = phrase!(
     "The node that serves this page does not answer, so the cluster cannot be reached \
      from here. Ask another node, or wait."
 );
+pub const NO_ANSWER: Phrase = phrase!("The node does not answer. The page keeps trying to reach it.");
 
 /// Says why the page gets no events from a node that does answer. `None` if the node does not.
 pub fn why_refused(outage: Outage) -> Option<&'static str> {

@@ -8,6 +8,9 @@ use crate::{phrase, t, trn};
 
 /// Says that a scenario shows nothing.
 pub const SHOWS_NOTHING: Phrase = phrase!("Nothing goes wrong in this run, or it is too long to be examined");
+pub(crate) const NO_SEARCH: Phrase = phrase!(
+    "These rules only keep the cluster moving, so the page cannot search for a run. Open one of them in “Break it”."
+);
 
 /// A rule of Raft, in English.
 #[derive(Clone, Copy)]

@@ -11,14 +11,14 @@ use mini_raft_sim::cluster::{Machine, World};
 use mini_raft_sim::kv::Op;
 
 use super::labels::full_stop;
-use super::{literals, names, refusal, sentences, server, span, tally, vote};
+use super::{listed, literals, names, refusal, sentences, server, span, tally, vote};
 use crate::analysis::links::{has_cuts, has_total_loss};
 use crate::analysis::news::{CommitKind, DroppedMessage, Handling, News};
 use crate::analysis::reads::ReadAnswer;
 use crate::analysis::request_wait::Wait;
 use crate::analysis::role::is_deposed;
 use crate::analysis::states::{State, is_only_paused, working_leader};
-use crate::analysis::tally::majority_of;
+use crate::analysis::tally::{Voters, majority_of};
 use crate::{t, tr, trn};
 
 /// Maximum number of characters of a key or a value.
@@ -27,8 +27,8 @@ const WORD_MAX: usize = 12;
 /// Returns what a screen reader says about a state that stops the cluster. It has no counts, so it is said only once.
 pub fn obstacle(state: &State) -> &'static str {
     match state {
-        State::TooFewRunning { .. } => t!("Too few servers are running to form a majority."),
-        State::DisksLost { .. } => t!("Too few servers still have their disks to form a majority."),
+        State::TooFewRunning { .. } => t!("Too few voters are running to form a majority."),
+        State::DisksLost { .. } => t!("Too few voters still have their disks to form a majority."),
         State::Disconnected => t!("With these broken links, no server can get the votes of a majority."),
         State::TooSlow(_) => t!("Messages are too slow for an election."),
         _ => "",
@@ -49,18 +49,22 @@ pub(crate) fn bare_state(state: &State, world: &World) -> String {
 /// continues with "so it commits nothing new", which would be false in a run where a leader needs no majority.
 fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
     match *state {
-        State::TooFewRunning { running, voters, has_lost_disks } => {
+        State::TooFewRunning { running, voters, of, has_lost_disks } => {
+            let servers = voters_noun(of, voters, world);
+            let is_everybody = of == Voters::All && voters == world.machines().len();
             let fact = match (running, has_lost_disks) {
-                (0, false) => tr!("No server is running."),
-                (0, true) => tr!("No server is running with an intact disk."),
+                (0, false) if is_everybody => tr!("No server is running."),
+                // Translators: Here and below, {servers} is "servers", "voters", "old voters" or "new voters".
+                (0, false) => tr!("None of the {servers} is running."),
+                (0, true) => tr!("None of the {servers} is running with an intact disk."),
                 (_, false) => trn!(
-                    "Only 1 of {voters} servers is running.",
-                    "Only {running} of {voters} servers are running.",
+                    "Only 1 of {voters} {servers} is running.",
+                    "Only {running} of {voters} {servers} are running.",
                     running
                 ),
                 (_, true) => trn!(
-                    "Only 1 of {voters} servers is running with an intact disk.",
-                    "Only {running} of {voters} servers are running with an intact disk.",
+                    "Only 1 of {voters} {servers} is running with an intact disk.",
+                    "Only {running} of {voters} {servers} are running with an intact disk.",
                     running
                 ),
             };
@@ -68,11 +72,12 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
             let rule = tr!("A change needs a majority, which is {needed}.", needed = majority_of(voters));
             if may_cite_rule { sentences([fact, rule]) } else { fact }
         }
-        State::DisksLost { lost, voters } => {
+        State::DisksLost { lost, voters, of } => {
             let fact = trn!(
-                "1 of {voters} servers has lost its disk.",
-                "{lost} of {voters} servers have lost their disks.",
-                lost
+                "1 of {voters} {servers} has lost its disk.",
+                "{lost} of {voters} {servers} have lost their disks.",
+                lost,
+                servers = voters_noun(of, voters, world)
             );
             if may_cite_rule {
                 sentences([fact, tr!("The rest are not a majority: go back in time.")])
@@ -228,14 +233,16 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
             tr!("There is no leader. Each ring is a server’s timer.")
         }
         State::Degraded { leader, running, voters } if !may_cite_rule => trn!(
-            "{leader} is the leader, and 1 of {voters} servers is running.",
-            "{leader} is the leader, and {running} of {voters} servers are running.",
-            running
+            "{leader} is the leader, and 1 of {voters} {servers} is running.",
+            "{leader} is the leader, and {running} of {voters} {servers} are running.",
+            running,
+            servers = voters_noun(Voters::All, voters, world)
         ),
         State::Degraded { leader, running, voters } => trn!(
-            "{leader} leads, and 1 of {voters} servers is still a majority.",
-            "{leader} leads, and {running} of {voters} servers are still a majority.",
-            running
+            "{leader} leads, and 1 of {voters} {servers} is still a majority.",
+            "{leader} leads, and {running} of {voters} {servers} are still a majority.",
+            running,
+            servers = voters_noun(Voters::All, voters, world)
         ),
         State::Leading { leader } if world.machines().len() == 1 => {
             tr!("{leader} is the leader. It is a majority by itself.")
@@ -243,6 +250,16 @@ fn worded_state(state: &State, world: &World, may_cite_rule: bool) -> String {
         State::Leading { leader } => {
             tr!("{leader} is the leader, and its heartbeats restart the timers.")
         }
+    }
+}
+
+/// Names a list of so many voters. They are called servers only if the stage has no others.
+fn voters_noun(of: Voters, count: usize, world: &World) -> &'static str {
+    match of {
+        Voters::All if count == world.machines().len() => t!("after a count" => "servers"),
+        Voters::All => t!("after a count" => "voters"),
+        Voters::Old => t!("after a count" => "old voters"),
+        Voters::New => t!("after a count" => "new voters"),
     }
 }
 
@@ -437,13 +454,7 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
         News::RetryCommitted { leader, ref op } => {
             tr!("{leader} commits {change} only because your client sent it again.", change = change(op))
         }
-        News::ScriptedWriteDecided { ref op, has_survived: true } => {
-            tr!("The write {change} survives, although it was never confirmed.", change = change(op))
-        }
-        News::ScriptedWriteDecided { ref op, has_survived: false } => {
-            // Translators: "app" is the name of a client, and stays as it is.
-            tr!("The unconfirmed write {change} is lost.", change = change(op))
-        }
+        News::ScriptedWritesDecided { ref survived, ref lost } => fate(survived, lost),
         News::SnapshotInstalled { node } => {
             tr!("{node} catches up with a snapshot: a copy of all the data.")
         }
@@ -469,6 +480,31 @@ fn worded(news: &News, may_cite_rule: bool) -> String {
             tr!("{leader} commits {change}: a majority has it, so it is final.", change = change(op))
         }
         News::Committed { leader, ref op, .. } => tr!("{leader} commits {change}.", change = change(op)),
+    }
+}
+
+/// Says which of the unconfirmed writes have survived, and which are lost.
+fn fate(survived: &[Op], lost: &[Op]) -> String {
+    let named = |ops: &[Op]| match ops {
+        [] | [_] | [_, _] => listed(ops.iter().map(change).collect()),
+        [earlier @ .., last] => {
+            tr!("{change} and {count} earlier ones", change = change(last), count = earlier.len())
+        }
+    };
+    let (kept, gone) = (named(survived), named(lost));
+    match (survived.len(), lost.len()) {
+        (count, 0) => trn!(
+            "The write {kept} survives, although it was never confirmed.",
+            "The writes {kept} survive, although they were never confirmed.",
+            count
+        ),
+        (0, count) => {
+            trn!("The unconfirmed write {gone} is lost.", "The unconfirmed writes {gone} are lost.", count)
+        }
+        (kept_count, gone_count) => sentences([
+            trn!("The write {kept} survives.", "The writes {kept} survive.", kept_count),
+            trn!("The write {gone} is lost.", "The writes {gone} are lost.", gone_count),
+        ]),
     }
 }
 
@@ -500,7 +536,7 @@ pub(super) fn change(op: &Op) -> String {
         Op::Get { .. } => tr!("a read of “{key}”"),
         Op::Delete { .. } => tr!("the deletion of “{key}”"),
         Op::Append { .. } => tr!("an addition to “{key}”"),
-        Op::Cas { .. } => tr!("a request about “{key}”"),
+        Op::Cas { .. } => tr!("the compare-and-set of “{key}”"),
     }
 }
 

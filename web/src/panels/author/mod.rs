@@ -12,7 +12,7 @@ use mini_raft_presenter::session::{
 use mini_raft_presenter::shared::text_to_link;
 
 use crate::browser;
-use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_preferences, use_run};
+use crate::state::{Dialog, Refresh, effect, use_dialogs, use_dispatcher, use_preferences, use_run};
 use crate::ui::{
     CopyField, EnglishNote, InEnglish, LocalLinkWarning, Modal, OnceCaughtUp, SaveOneFile, named, sentence,
 };
@@ -179,14 +179,30 @@ fn TextField(name: &'static str, rows: u32, form: RwSignal<LessonForm>, of: Form
 /// The line that students read as their goal. While it is empty, it shows the name that they get instead.
 #[component]
 fn OwnGoalName(form: RwSignal<LessonForm>) -> impl IntoView {
+    // Words that the teacher has typed in this form are for whichever goal is then chosen.
+    let has_typed = StoredValue::new(false);
+    let goal = Memo::new(move |_| form.read().goal.clone());
+    effect(move || {
+        let goal = goal.get();
+        if has_typed.get_value() {
+            form.update(|form| form.described_goal = goal);
+        }
+    });
+    let describe = move |event| {
+        has_typed.set_value(true);
+        form.update(|form| {
+            form.own_goal_name = event_target_value(&event);
+            form.described_goal.clone_from(&form.goal);
+        });
+    };
     view! {
         <label>
             <span>{label::OWN_GOAL_NAME}</span>
             <input
                 type="text"
                 placeholder=move || named(&form.read().goal_name)
-                prop:value=form.get_untracked().own_goal_name
-                on:input=move |event| form.update(|form| form.own_goal_name = event_target_value(&event))
+                prop:value=move || form.read().own_words().to_owned()
+                on:input=describe
             />
         </label>
     }

@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 use mini_raft_presenter::msg::LibraryMsg;
-use mini_raft_presenter::text::live::why_refused;
+use mini_raft_presenter::text::live::{NO_ANSWER, why_refused};
 use mini_raft_presenter::{t, tr};
 
 use crate::state::{Refresh, use_dispatcher, use_run};
@@ -18,12 +18,7 @@ pub fn Connecting() -> impl IntoView {
         session.live.awaited_node(session.run()).unwrap_or_default().to_owned()
     });
     let outage = run.view(Refresh::Event, |session| session.live.outage());
-    let why = move || {
-        outage
-            .get()
-            .and_then(why_refused)
-            .unwrap_or(t!("The node does not answer. The page keeps trying to reach it."))
-    };
+    let why = move || outage.get().and_then(why_refused).unwrap_or(NO_ANSWER.get());
     view! {
         <main class="start" data-source="connecting" aria-live="polite">
             <strong>{move || sentence(tr!("Connecting to {server} …", server = node.read()))}</strong>

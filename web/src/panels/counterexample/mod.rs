@@ -147,8 +147,9 @@ fn OtherRuns(view: Memo<CounterexampleView>) -> impl IntoView {
             </button>
             <button
                 type="button"
-                title=move || if view.read().is_only_slow { t!("To a random search, this looks the same as a slow cluster") } else { t!("Search for another run that goes wrong") }
-                disabled=move || view.read().is_only_slow || view.read().search.as_ref().is_some_and(|search| search.is_running)
+                title=t!("Search for another run that goes wrong")
+                hidden=move || !view.read().can_search
+                disabled=move || view.read().search.as_ref().is_some_and(|search| search.is_running)
                 on:click=move |_| send(CounterexampleMsg::Search)
             >
                 {t!("Find another")}

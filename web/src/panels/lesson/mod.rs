@@ -10,6 +10,7 @@ mod scroll;
 mod text;
 
 use leptos::prelude::*;
+use mini_raft_course::parts::Part;
 use mini_raft_presenter::msg::{CourseMsg, Direction, Msg};
 use mini_raft_presenter::panels::course::view::achievement_view;
 use mini_raft_presenter::panels::lesson::checklist::TaskState;
@@ -24,6 +25,7 @@ use self::feedback::{Achievement, Answer, Checklist, Verdict};
 use self::question::Question;
 pub use self::text::paragraphs;
 use super::course::use_show_course;
+use super::settings::TimerSettings;
 use crate::browser;
 use crate::state::{Dialog, Refresh, use_dialogs, use_dispatcher, use_run, use_shared};
 use crate::ui::{Glyph, Icon, Show, explained, sentence, tool_face};
@@ -156,6 +158,7 @@ fn Steps(view: Memo<LessonView>) -> impl IntoView {
 /// The question of the current page or its answer, and what the run says.
 #[component]
 fn Current(view: Memo<LessonView>) -> impl IntoView {
+    let shared = use_shared();
     let question = Memo::new(move |_| view.read().question.clone());
     let answer = Memo::new(move |_| view.read().answer.clone());
     let parts = Memo::new(move |_| view.read().parts.clone());
@@ -173,7 +176,7 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
     };
     // Where the list of goals may be out of sight, the pinned strip repeats one: that with a mistake, or else the next.
     let next_goal = move || {
-        if state.read().state != Some(TaskState::Open) {
+        if !view.read().offers_help || state.read().state == Some(TaskState::Failed) {
             return None;
         }
         let parts = parts.get();
@@ -182,7 +185,9 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
             return None;
         }
         let goal = mistaken.or(parts.iter().find(|part| part.state == TaskState::Open))?;
-        let remark = mistaken.map(|goal| view! { <span class="goal-remark">{sentence(&goal.note)}</span> });
+        let class = if goal.is_mistake { "goal-remark" } else { "goal-note" };
+        let remark = (goal.is_mistake || view.read().has_acted)
+            .then(|| view! { <span class=class>{sentence(&goal.note)}</span> });
         Some(view! { <b class="next-goal" aria-hidden="true">{sentence(&goal.name)}{remark}</b> })
     };
     view! {
@@ -190,6 +195,7 @@ fn Current(view: Memo<LessonView>) -> impl IntoView {
             <div class="lesson-now" data-details=has_details>
                 <div>{move || answer.get().map(|answer| view! { <Answer answer/> })}</div>
                 {move || question.get().map(|question| view! { <Question question/> })}
+                <Show when=move || shared.shows(Part::TimerSettings) && !shared.shows(Part::Laboratory)><TimerSettings/></Show>
                 {move || view! { <Checklist parts=parts.get()/> }}
                 {move || line("lesson-rule", rule.get())}
                 {move || achievement.get().map(|achievement| view! { <Achievement achievement/> })}

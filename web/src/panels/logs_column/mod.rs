@@ -6,6 +6,7 @@
 //! - the key-value data of the servers.
 
 use leptos::prelude::*;
+use mini_raft_course::illustration::Illustration;
 use mini_raft_course::parts::Part;
 use mini_raft_presenter::msg::{ClusterMsg, LibraryMsg, MemberChange, PageMode, Selection};
 use mini_raft_presenter::panels::experiment::view::has_experiments;
@@ -20,7 +21,6 @@ use super::faq::{Answer, LatencySlider};
 use super::inspector::{Inspector, SelectedMessage};
 use super::intro::Intro;
 use super::logs::Logs;
-use super::settings::TimerSettings;
 use super::stage::Footer;
 use super::state_machines::ServerData;
 use crate::state::{Refresh, use_dispatcher, use_run, use_shared};
@@ -32,15 +32,18 @@ pub fn LogsColumn() -> impl IntoView {
     let shared = use_shared();
     let has_illustration = move || !shared.scene.read().illustration_sentences.is_empty();
     let has_large_lease = move || shared.scene.read().lease.as_ref().is_some_and(|lease| lease.is_large);
+    let is_about_time = move || {
+        let shows = shared.faq_entry.get().and_then(|entry| entry.run.as_ref()?.shows);
+        matches!(shows, Some(Illustration::Distance | Illustration::Lease))
+    };
     // If the whole page is English, the logs keep their elements when the view changes.
     let is_translated = i18n::is_translated();
     let has_english_logs = move || is_translated && shared.has(Feature::EnglishLogs);
     view! {
-        <section class="logs-column" class:has-reason=has_illustration class:has-large-lease=has_large_lease aria-label=t!("Logs and data")>
+        <section class="logs-column" class:has-reason=has_illustration class:has-large-lease=has_large_lease class:is-about-time=is_about_time aria-label=t!("Logs and data")>
             <div class="guide">
                 <Show when=move || shared.has(Feature::Introduction)><Headline/></Show>
                 {move || shared.faq_entry.get().map(|entry| view! { <Answer entry/> })}
-                <Show when=move || shared.shows(Part::TimerSettings) && !shared.shows(Part::Laboratory)><TimerSettings/></Show>
                 <Intro/>
             </div>
             <Show when=move || shared.has(Feature::Introduction)><Experiment/></Show>

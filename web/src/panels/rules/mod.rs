@@ -57,7 +57,7 @@ fn Group(group: RuleGroupView, ticked: RwSignal<Vec<&'static str>>) -> impl Into
 #[component]
 fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     let open_counterexample = use_open_counterexample();
-    let RuleView { name, question, about, section } = item;
+    let RuleView { name, question, about, section, can_search } = item;
     let dispatcher = use_dispatcher();
     let dialogs = use_dialogs();
     let lecture = use_shared().by_hand;
@@ -82,7 +82,7 @@ fn Item(item: RuleView, ticked: RwSignal<Vec<&'static str>>) -> impl IntoView {
     };
     view! {
         <li>
-            <input type="checkbox" aria-label=tr!("Leave out, with others: {rule}", rule = about) on:change=tick/>
+            {can_search.then(|| view! { <input type="checkbox" aria-label=tr!("Leave out, with others: {rule}", rule = about) on:change=tick/> })}
             <button type="button" data-rule=name on:click=choose>
                 <b>{question}</b>
                 <small class="note">{section}</small>

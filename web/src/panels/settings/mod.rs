@@ -67,7 +67,7 @@ pub fn TimerSettings() -> impl IntoView {
     let title = t!("The length of the timers");
     let submit = t!("Use this timeout");
     view! {
-        <div class="box timer-settings">
+        <div class="timer-settings">
             <Form title submit view typed>{shortest}{longest}</Form>
         </div>
     }

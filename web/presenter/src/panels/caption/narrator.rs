@@ -3,7 +3,7 @@
 //! The caption is about the present: it shows the most important of the states that hold and the news that has not
 //! ended. While the run plays, a true sentence stays until it can be read, and the steps that pass in that time are
 //! skipped. So is a state that is about to end. News stays until it ends, unless there is more to tell than the
-//! background. The caption never goes back to older news.
+//! background. The caption never goes back to older news, except that the fate of a write waits for its turn.
 //!
 //! At Play's own pace, the run also waits for the reader: it slows down so that its next step comes when the sentence has
 //! been read. It never stops, and an action of the user ends the wait.
@@ -41,6 +41,10 @@ impl Line {
     fn of_state(state: &State) -> Line {
         Line { statement: Statement::State(state.clone()), event: None }
     }
+
+    fn of_news(news: News, event: u64) -> Line {
+        Line { statement: Statement::News(news), event: Some(event) }
+    }
 }
 
 /// The memory of the caption.
@@ -59,6 +63,8 @@ pub struct Narrator {
     news_from: u64,
     /// The state that was last left out because it is about to end, and the moment of that end.
     skipped: Option<(State, Micros)>,
+    /// The fates of writes that have not been told yet, the oldest first.
+    untold: Vec<Line>,
     /// The state that stops the cluster.
     obstacle: Option<State>,
 }
@@ -105,6 +111,7 @@ impl Narrator {
         let (Some(before), Some(line)) = (continues_from, self.line.take()) else {
             // This is the first update, or the run has jumped back. The caption starts afresh.
             self.skipped = None;
+            self.untold.clear();
             let line = most_important(session, &states, 0, session.analysis().start_of_news());
             return self.show(line, session, now_ms);
         };
@@ -113,6 +120,14 @@ impl Narrator {
             self.news_from = before.events;
             self.read_at_ms = now_ms;
             self.skipped = None;
+        }
+
+        // After a step or a jump in a pause, the reader has moved on.
+        if session.player.is_playing() {
+            let fates = session.analysis().fates_from(before.events);
+            self.untold.extend(fates.map(|(news, event)| Line::of_news(news, event)));
+        } else if position.now > before.now {
+            self.untold.clear();
         }
 
         self.line = kept_true(line, &states, session);
@@ -147,6 +162,9 @@ impl Narrator {
     ) -> Line {
         let wait = Micros::from_millis_f64(WAIT_MS_MAX * session.player.playback.speed());
         let next = most_important(session, states, self.news_from, session.world().now() - wait);
+        let has_news = next.event.is_some() && next.statement.importance() >= Importance::Change;
+        let must_wait = has_news || delays_visitor(session, Importance::Routine);
+        let next = self.untold.first().filter(|_| !must_wait).cloned().unwrap_or(next);
         let Some(shown) = self.line.clone() else { return lasting_instead_of(next, states, session) };
         if is_held || shown == next || outlasts(&shown, &next, session) {
             return shown;
@@ -234,6 +252,7 @@ impl Narrator {
     fn show(&mut self, line: Line, session: &PageSession, now_ms: f64) -> Line {
         self.read_at_ms = now_ms + line.statement.reading_ms(session.world());
         self.next_step_at = None;
+        self.untold.retain(|untold| *untold != line);
         self.replaceable_at_ms = now_ms + SHOWN_MS_MIN;
         self.news_from = session.run().event_count();
         self.line.insert(line).clone()
@@ -251,7 +270,7 @@ fn most_important(session: &PageSession, states: &[State], seq: u64, at: Micros)
         is_important && is_worth_showing(news, states)
     });
     match open.into_iter().max_by_key(|(news, event)| (news.importance(), *event)) {
-        Some((news, event)) => Line { statement: Statement::News(news), event: Some(event) },
+        Some((news, event)) => Line::of_news(news, event),
         None => Line::of_state(&states[0]),
     }
 }
@@ -329,6 +348,10 @@ fn is_worth_showing(news: &News, states: &[State]) -> bool {
     !states[0].is_deadlock()
         || matches!(
             news,
-            News::Violation | News::Requested { .. } | News::Wiped { .. } | News::SnapshotTaken { .. }
+            News::Violation
+                | News::Requested { .. }
+                | News::Wiped { .. }
+                | News::SnapshotTaken { .. }
+                | News::ScriptedWritesDecided { .. }
         )
 }

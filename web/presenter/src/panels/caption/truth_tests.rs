@@ -86,7 +86,7 @@ impl Witness {
         };
         let is_wiped = |id| self.server(id).is_wiped;
         match *state {
-            State::TooFewRunning { running, voters, has_lost_disks } => {
+            State::TooFewRunning { running, voters, has_lost_disks, .. } => {
                 let could_return = |it: &Server| !it.is_wiped && (it.is_paused || it.is_down);
                 let has_counts = |ids: &[NodeId]| {
                     (running, has_lost_disks)
@@ -98,7 +98,7 @@ impl Witness {
                     && of_some_voters(&has_counts)
                     && self.servers.iter().any(could_return)
             }
-            State::DisksLost { lost, voters } => {
+            State::DisksLost { lost, voters, .. } => {
                 self.has_too_few_disks()
                     && of_some_voters(&|ids| (lost, voters) == (count(ids, &is_wiped), ids.len()))
             }
@@ -455,11 +455,15 @@ impl Witness {
                     News::Committed { leader, op: op.clone(), is_own: true, kind: CommitKind::Direct };
                 own.any(|entry| !self.is_committed(entry.id())) && self.reports(event, &commit)
             }
-            News::ScriptedWriteDecided { ref op, has_survived } => {
-                let mut own = self.entries.values().filter(|entry| op_of(entry).as_ref() == Some(op));
+            News::ScriptedWritesDecided { ref survived, ref lost } => {
+                let is_committed = |op: &Op| {
+                    let mut own = self.entries.values().filter(|entry| op_of(entry).as_ref() == Some(op));
+                    own.any(|entry| self.is_committed(entry.id()))
+                };
                 any(&|kind| matches!(kind, EventKind::Fact(Fact::Committed { .. })))
-                    && self.is_unconfirmed(op)
-                    && has_survived == own.any(|entry| self.is_committed(entry.id()))
+                    && survived.iter().chain(lost).all(|op| self.is_unconfirmed(op))
+                    && survived.iter().all(is_committed)
+                    && !lost.iter().any(is_committed)
             }
             News::SnapshotInstalled { node } => {
                 fact(node, &|it| matches!(it, Fact::SnapshotInstalled { .. }))

@@ -15,10 +15,11 @@ use crate::analysis::states::State;
 use crate::graphics::term_colour::hue;
 use crate::msg::PageMode;
 use crate::panels::experiment::view::asks_about_write;
+use crate::panels::speech::news::as_sentence;
 use crate::session::PageSession;
 use crate::t;
-use crate::text::sentences;
 use crate::text::statement::handled;
+use crate::text::{capital, sentences};
 
 /// The number of characters that fit into the caption.
 pub(super) const CHARS_MAX: usize = 110;
@@ -38,6 +39,9 @@ pub struct CaptionView {
 /// Returns the caption that shows this line. It does not answer a question of Play's card before the visitor has tried.
 pub fn caption_view(line: &Line, announcement: &'static str, session: &PageSession) -> CaptionView {
     let world = session.world();
+    if let Some(event) = session.event_of_chosen_rule() {
+        return caption_with(as_sentence(capital(event)), announcement, world);
+    }
     if line.statement.predicts_write() && asks_about_write(session) {
         return caption_with(line.statement.bare_sentence(world), "", world);
     }

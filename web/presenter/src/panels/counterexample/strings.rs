@@ -1,6 +1,6 @@
 //! The texts of the card, besides the steps that are written for a stored run.
 
-use mini_raft_protocol::{Breaks, Rule};
+use mini_raft_protocol::Rule;
 use mini_raft_sim::check::Property;
 use mini_raft_sim::kv::Outcome;
 use mini_raft_sim::scenario::{Check, LeaderIs};
@@ -26,7 +26,7 @@ pub(super) fn stuck(missing: Option<&Check>) -> String {
 /// Says why nobody can be harmed without this rule alone. `None` if somebody can.
 pub(super) fn why_harmless(rule: Rule) -> Option<&'static str> {
     // Without such a rule, the cluster stops for good (`Liveness`) or for a while (`Pace`).
-    if matches!(rule.breaks(), Breaks::Liveness | Breaks::Pace) {
+    if !rule.breaks().is_guarantee() {
         Some(t!(
             "Nobody gets a wrong answer, because this rule only keeps the cluster moving. Other rules keep it safe."
         ))

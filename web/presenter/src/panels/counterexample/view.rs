@@ -9,12 +9,13 @@
 //! progress of the search for a run.
 
 use mini_raft_course::counterexample::{Aim, CardStep, Explanation};
+use mini_raft_protocol::Rule;
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Breaks, Rule};
 
 use super::strings::{self, why_harmless};
 use crate::i18n::translate;
 use crate::msg::{CounterexampleMsg, Msg, PlaybackMsg};
+use crate::session::counterexample::can_search;
 use crate::session::{ActiveRun, Case, PageSession, Search};
 use crate::text;
 use crate::{t, tr, trn};
@@ -35,8 +36,8 @@ pub struct CounterexampleView {
     pub next: Option<(&'static str, Msg)>,
     /// The URL fragment of the link to the run.
     pub link: String,
-    /// Whether the rules only prevent delays, which a search does not find.
-    pub is_only_slow: bool,
+    /// Whether the page can search for another run.
+    pub can_search: bool,
     /// The search for another run.
     pub search: Option<SearchView>,
 }
@@ -87,8 +88,7 @@ pub fn counterexample_view(session: &PageSession) -> Option<CounterexampleView> 
             .filter(|case| !case.link.is_empty())
             .map(|case| format!("#break={}", case.link))
             .unwrap_or_default(),
-        // A rule of `Breaks::Pace` only keeps the cluster from being slow.
-        is_only_slow: rules.iter().all(|rule| rule.breaks() == Breaks::Pace),
+        can_search: can_search(rules),
         search: search.map(search_view),
     })
 }

@@ -68,3 +68,19 @@ fn a_sheet_goes_on_at_the_question_that_was_left() {
     session.update(Msg::ShowCourse);
     assert_eq!(course_view(&session).next, Unit::Question { sheet: 0, question: 3 });
 }
+
+#[test]
+fn a_new_visit_goes_on_where_the_student_has_stopped() {
+    for (links, label) in [
+        (&["#lesson=0.99"][..], "Begin lesson 1"),
+        (&["#lesson=0.99", "#lesson=1.2"], "Go on with lesson 1"),
+        (&["#lesson=0.2", "#lesson=15.2", "#lesson=3.2"], "Go on with lesson 3"),
+    ] {
+        let mut session = session_in(PageMode::Play);
+        links.iter().for_each(|link| session.update(Msg::OpenLink((*link).to_owned())));
+        let stored = session.course.sync("").expect("it has progress");
+        let mut next_visit = session_in(PageMode::Learn);
+        next_visit.course.sync(&stored);
+        assert_eq!(course_view(&next_visit).continue_label, label);
+    }
+}

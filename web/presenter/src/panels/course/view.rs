@@ -90,14 +90,14 @@ impl UnitState {
 pub fn course_view(session: &PageSession) -> CourseView {
     let syllabus = &session.course.syllabus;
     let latest = session.course.latest();
-    let latest_unit = latest.map(|lesson| lesson.unit);
+    let latest_unit = syllabus.latest();
     let mut items = Vec::new();
     for (at, (name, lesson)) in syllabus.lessons().iter().enumerate() {
         items.push(lesson_item(name, lesson, &syllabus.progress_in(name), Unit::Lesson(at)));
         let sheets = syllabus.sheets().iter().enumerate().filter(|(_, (_, sheet))| sheet.after == at);
         items.extend(sheets.map(|(position, (_, sheet))| sheet_item(syllabus, position, sheet, latest_unit)));
     }
-    let next = next_position(&items, latest_unit);
+    let next = next_position(&items, latest_unit, syllabus);
     items[next].is_next = true;
     let lessons = || items.iter().filter(|item| matches!(item.unit, Unit::Lesson(_)));
     let done = lessons().filter(|item| item.state == UnitState::Done).count();
@@ -112,14 +112,15 @@ pub fn course_view(session: &PageSession) -> CourseView {
     }
 }
 
-/// Returns the position of the item to go on with: the first that is not done, counted from where the student was last.
-/// In a new visit, that is the first item that the student has begun. After the whole course, it begins again.
-fn next_position(items: &[UnitView], latest: Option<Unit>) -> usize {
+/// Returns the position of the item to go on with: the first with pages left, counted from where the student has stopped,
+/// or else from the first that was begun. Lessons with skipped tasks come last. After the whole course, it begins again.
+fn next_position(items: &[UnitView], latest: Option<Unit>, syllabus: &Syllabus) -> usize {
     let left = items.iter().position(|item| latest.is_some_and(|latest| is_same_item(item.unit, latest)));
     let first_begun = items.iter().position(|item| item.state != UnitState::New);
     let start = left.or(first_begun).unwrap_or_default();
-    let mut positions = (start..items.len()).chain(0..start);
-    positions.find(|position| items[*position].state != UnitState::Done).unwrap_or_default()
+    let open =
+        (start..items.len()).chain(0..start).filter(|position| items[*position].state != UnitState::Done);
+    open.min_by_key(|position| syllabus.is_read_through(items[*position].unit)).unwrap_or_default()
 }
 
 /// All questions of a sheet share one item.

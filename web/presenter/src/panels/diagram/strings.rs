@@ -1,12 +1,12 @@
 //! The texts of the space-time diagram.
 
+use mini_raft_course::experiments::CLIENTS;
 use mini_raft_protocol::time::Micros;
 use mini_raft_sim::cluster::event::ClientError;
 use mini_raft_sim::kv::{Op, Outcome};
 
 use crate::history::client_calls::Call;
 use crate::history::diagram_data::{DiagramMark, MarkKind, SentMessage};
-use crate::msg::YOU;
 use crate::text::finding;
 use crate::text::labels::op_words;
 use crate::text::{moment, op, outcome, plural, span};
@@ -33,7 +33,7 @@ pub fn message(message: &SentMessage, from: &str, to: &str) -> String {
 /// Describes an operation of a client: its request, its result, and why it is not linearizable, if that is so.
 pub(super) fn call(call: &Call, client: &str, by_lease: bool) -> String {
     let Call { began, end, .. } = call;
-    let who = if client == YOU { "You want".to_owned() } else { format!("{client} wants") };
+    let who = if CLIENTS.contains(&client) { "You want".to_owned() } else { format!("{client} wants") };
     let asked = format!("{who} to {}, at {}", op(&call.op), moment(Micros(began.at_us)));
     let Some(end) = end else { return format!("{asked}; not answered yet.") };
     let by = end.served_by.map_or_else(String::new, |node| format!(" by {node}"));

@@ -1,6 +1,7 @@
 //! The view model of the diagram: a line for each node and each client, time downwards, an arrow for each message, a
 //! bar for each operation of a client.
 
+use mini_raft_course::experiments::CLIENTS;
 use mini_raft_protocol::Fact;
 use mini_raft_sim::cluster::{EventKind, World};
 
@@ -12,7 +13,7 @@ use crate::history::client_calls::Call;
 use crate::history::diagram_data::{DiagramData, DiagramMark, EventTime, Lifeline, SentMessage, StateChange};
 use crate::history::past_events::Past;
 use crate::message_log::ProofStep;
-use crate::msg::{DiagramWindow, YOU, is_you};
+use crate::msg::DiagramWindow;
 use crate::session::PageSession;
 use crate::text::Names;
 
@@ -211,15 +212,16 @@ fn lines(world: &World, diagram_data: &DiagramData) -> Vec<(Lifeline, String)> {
     let clients = world.clients().enumerate().map(|(position, client)| {
         // A client without operations gets a number that no other client has.
         let number = known.iter().position(|other| other == client.id()).unwrap_or(known.len() + position);
-        let name = if is_you(client.id()) { YOU } else { &client.id().0 };
-        (Lifeline::Client(number as u32), name.to_owned())
+        (Lifeline::Client(number as u32), client.id().to_string())
     });
     nodes.chain(clients).collect()
 }
 
 /// If the scenario has many clients, replaces their lines with one, and returns them. The visitor keeps a line.
 fn share_line(lines: &mut Vec<(Lifeline, String)>) -> Vec<(Lifeline, String)> {
-    let is_scripted = |(line, name): &(Lifeline, String)| matches!(line, Lifeline::Client(_)) && name != YOU;
+    let is_scripted = |(line, name): &(Lifeline, String)| {
+        matches!(line, Lifeline::Client(_)) && !CLIENTS.contains(&&**name)
+    };
     if lines.iter().filter(|line| is_scripted(line)).count() <= CLIENT_LINES_MAX {
         return Vec::new();
     }
@@ -313,7 +315,7 @@ mod tests {
         session.update(crate::test_support::random_runs::set("city", "Oslo"));
         let view = diagram(&session, CausesView::default());
         let names: Vec<&str> = view.lines[5..].iter().map(|(_, name)| name.as_str()).collect();
-        assert_eq!(names, [YOU, "clients"]);
+        assert_eq!(names, ["you", "clients"]);
         let layout = crate::panels::diagram::layout::DiagramLayout::new(&view, 400.0, 600.0);
         assert_eq!(view.name(Lifeline::Client(0)), "w1");
         assert_eq!(layout.x(Lifeline::Client(0)), layout.x(SHARED_LINE));

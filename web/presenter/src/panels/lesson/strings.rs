@@ -1,11 +1,15 @@
 //! The texts on the card of a lesson.
 
 use mini_raft_course::attempt::Obstacle;
+use mini_raft_protocol::time::Micros;
+use mini_raft_sim::cluster::{Command, Target};
 
+use crate::analysis::news::News;
 use crate::i18n::in_english;
-use crate::msg::Unit;
-use crate::text::enumerated;
+use crate::msg::{Unit, is_you};
+use crate::text::labels::full_stop;
 use crate::text::lesson::words;
+use crate::text::{self, enumerated};
 use crate::{t, tr};
 
 /// Says why a part of a task can no longer come true.
@@ -22,6 +26,26 @@ pub(super) fn obstacle(obstacle: Obstacle) -> String {
         Obstacle::LeaseIsOver(node) => tr!("The lease of {node} is over, and no majority will renew it."),
         Obstacle::ValueIsGone(node) => tr!("{node} has another value, and cannot commit any more."),
         Obstacle::DisksAreLost => tr!("Too many servers have lost their disks."),
+    }
+}
+
+/// Says what *Show me* has just done: these commands, or before the first one, the timeout that it has set.
+pub(super) fn shown_moves(commands: &[&Command], timeout: Option<(Micros, Micros)>) -> String {
+    let sentence = |command: &&Command| match command {
+        // The usual sentence names the leader, which the first lesson has not introduced.
+        Command::Request { client, op, to: Target::Leader, .. } if is_you(client) => {
+            text::statement::bare_news(&News::Requested { op: op.clone() })
+        }
+        other => full_stop(&text::capital(text::command(other))),
+    };
+    match (commands, timeout) {
+        ([], None) => tr!("Watch one way to do it."),
+        ([], Some((least, most))) => tr!(
+            "The election timeout is now {least} to {most} ms.",
+            least = least.as_millis_f64(),
+            most = most.as_millis_f64()
+        ),
+        _ => text::sentences(commands.iter().map(sentence)),
     }
 }
 

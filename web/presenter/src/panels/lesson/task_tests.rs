@@ -21,7 +21,9 @@ fn every_wrong_attempt_gets_its_ticks_and_its_remark_and_no_solution_gets_one() 
             let mut attempt = Attempt::new(lesson.clone(), Default::default());
             attempt.go_to(attempt.pages.iter().position(|page| *page == Page::Task(number)).expect("a page"));
             let start = attempt.begin_run().timeline.present().clone();
-            play(&start, &task.solution, task.until, |run| assert_no_blame(&attempt, run, &name));
+            let begun = attempt.setup_of_solution().and_then(|setup| attempt.begin_task_with(&setup));
+            let own_start = begun.as_ref().map_or(&start, |run| run.timeline.present());
+            play(own_start, &task.solution, task.until, |run| assert_no_blame(&attempt, run, &name));
             for (position, wrong) in task.wrong.iter().enumerate() {
                 let name = format!("{name}, attempt {}", position + 1);
                 let end = play(&start, &wrong.steps, task.until, |_| {});

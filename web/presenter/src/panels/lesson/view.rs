@@ -39,6 +39,8 @@ pub struct LessonView {
     pub shows_other_run: bool,
     /// Whether the main button has opened an explanation on this page.
     pub has_selected: bool,
+    /// Whether the student has acted on the run.
+    pub has_acted: bool,
     /// The segments of the progress bar.
     pub steps: Vec<StepView>,
     /// The position of the current segment.
@@ -116,7 +118,7 @@ pub struct JudgementView {
     pub state: Option<TaskState>,
     /// The state in words.
     pub words: String,
-    /// Whether the words say what the student's actions have done to the run of a card. They must be in sight.
+    /// Whether the words must be in sight: they say what the student or *Show me* has just done to the run.
     pub is_remark: bool,
 }
 
@@ -272,6 +274,7 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
         title: open.title().to_owned(),
         shows_other_run: !session.shows_lesson(),
         has_selected: attempt.state.has_selected,
+        has_acted: session.run().is_touched,
         steps,
         at,
         kind: page_kind(page),
@@ -287,8 +290,7 @@ pub fn lesson_view(session: &PageSession) -> Option<LessonView> {
         can_go_back: attempt.position() > 0 || open.unit.previous().is_some(),
         can_skip: matches!(action, Action::Answer | Action::Play | Action::StartOver),
         offers_help,
-        shows_everything: (!attempt.introduced().has(Part::Laboratory))
-            .then_some(attempt.state.shows_everything),
+        shows_everything: (!open.own_parts().has(Part::Laboratory)).then_some(attempt.state.shows_everything),
     })
 }
 
@@ -455,6 +457,9 @@ fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> Judgem
         {
             (TaskState::Done, t!("Done."))
         }
+        (Page::Task(_), _) if attempt.has_solved_itself(run.present()) => {
+            (TaskState::Failed, t!("It has happened by itself. Start over, and act sooner."))
+        }
         (Page::Task(_), Some(Standing::Failed(_))) => {
             (TaskState::Failed, t!("It cannot be done from here any more."))
         }
@@ -462,8 +467,15 @@ fn state(open: &OpenLesson, parts: &[PartView], session: &PageSession) -> Judgem
             (TaskState::Done, t!("That is one way to do it."))
         }
         (Page::Task(_), Some(Standing::Met(_))) => (TaskState::Done, t!("Solved.")),
-        (Page::Task(_), _) if shows_solution(open, session) => {
-            (TaskState::Open, t!("Watch one way to do it."))
+        (Page::Task(task), _) if shows_solution(open, session) => {
+            // A run by hand lists its moves itself, and each has several commands.
+            let commands = if run.is_by_hand() {
+                Vec::new()
+            } else {
+                attempt.latest_shown_commands(run.present().journal())
+            };
+            let words = strings::shown_moves(&commands, attempt.lesson.tasks[task].solution_timeout);
+            return JudgementView { state: Some(TaskState::Open), ..JudgementView::remark(words) };
         }
         (Page::Task(_), _) if shown == Some(ShownMoves::None) => {
             (TaskState::Open, t!("“Show me” has stopped. Now it is your turn."))

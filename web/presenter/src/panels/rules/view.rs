@@ -23,6 +23,8 @@ pub struct RuleView {
     pub about: &'static str,
     /// Where the paper or the thesis states it.
     pub section: &'static str,
+    /// Whether a search can leave it out together with others.
+    pub can_search: bool,
 }
 
 pub fn groups() -> Vec<RuleGroupView> {
@@ -38,6 +40,7 @@ fn item(rule: &Rule) -> RuleView {
         question: question(*rule),
         about: translate(rule.about()),
         section: translate(rule.section()),
+        can_search: rule.breaks().is_guarantee(),
     }
 }
 

@@ -36,7 +36,7 @@ pub(crate) fn sentences(all: &[Announcement], session: &PageSession) -> Vec<Stri
 }
 
 /// Adds a full stop to words that end without one, so that the voice pauses before the next.
-pub(super) fn as_sentence(words: String) -> String {
+pub(crate) fn as_sentence(words: String) -> String {
     let has_end =
         words.trim_end_matches(['”', ')', '）']).ends_with(['.', '?', '!', ':', '。', '？', '！', '：']);
     if has_end { words } else { full_stop(&words) }
@@ -54,7 +54,10 @@ pub(crate) fn sentence(announcement: &Announcement, session: &PageSession) -> Op
         }
         Announcement::Answer(event) => {
             let ended = session.analysis().ended_by(event)?;
-            let answer = text::request::answer(&ended);
+            // The form then says that it is in no log, which "may or may not have been done" would contradict.
+            let is_lost =
+                session.screen().is_unguided_simulation() && session.analysis().ends_lost_write(event);
+            let answer = if is_lost { tr!("request" => "lost") } else { text::request::answer(&ended) };
             Some(text::capital(tr!("{request}: {answer}.", request = text::op(ended.op))))
         }
         Announcement::Command(event) => Some(text::event(event)),
@@ -79,7 +82,7 @@ fn of_news(news: &News, session: &PageSession, parts: Parts) -> Option<String> {
     if session.shows_lesson() {
         return (!matches!(
             news,
-            News::Committed { .. } | News::RetryCommitted { .. } | News::ScriptedWriteDecided { .. }
+            News::Committed { .. } | News::RetryCommitted { .. } | News::ScriptedWritesDecided { .. }
         ))
         .then(|| statement::bare_news(news));
     }

@@ -180,7 +180,7 @@ fn badge(scene: &Scene, view: &NodeView, what_if: &WhatIfView, parts: Parts) -> 
     let face = scene.faces.get(view.node as usize).cloned().unwrap_or_default();
     let mut tags = what_if_tags(what_if, view.node);
     let counts = if tags.is_empty() { face.counts } else { Vec::new() };
-    if counts.is_empty() {
+    if counts.is_empty() && tags.len() < ROWS_MAX {
         tags.extend(face.tags);
         if tags.len() < ROWS_MAX
             && parts.has(Part::Laboratory)

@@ -261,6 +261,6 @@ fn request_lines(client: &ClientView, room: f64) -> Vec<(&'static str, &str)> {
 }
 
 /// Whether these words can stand beside a client without being cut short.
-pub(super) fn fits_line(words: &str, room: f64) -> bool {
+fn fits_line(words: &str, room: f64) -> bool {
     NARROWEST * TEXT_SIZE * text_width(words) <= room - PADDING
 }

@@ -27,7 +27,7 @@ pub struct FormStatus {
     pub limit: String,
     /// Which writes were lost or sent again. Usually empty.
     pub exceptions: String,
-    /// Whether the line shows `exceptions`, because the stage has no room at "you".
+    /// Whether the line shows `exceptions`, because the latest write is lost, or the stage has no room at "you".
     pub shows_exceptions: bool,
 }
 
@@ -55,11 +55,15 @@ pub fn form_status(session: &PageSession) -> FormStatus {
     }
 
     let lost = analysis.lost_writes();
-    status.shows_result =
-        !analysis.has_failed_for_good(&latest) && !fits_visitor_corner(session, &latest.request);
+    // The line then names the write among the lost ones, and "may or may not have been done" would contradict that.
+    let is_lost = analysis.has_failed_for_good(&latest);
+    if is_lost {
+        status.result.clear();
+    }
+    status.shows_result = !is_lost && !fits_visitor_corner(session, &latest.request);
     status.exceptions =
         sentences([request::lost(&lost), request::resent(&analysis.resent_writes())].into_iter().flatten());
-    status.shows_exceptions = !has_visitor_corner(session);
+    status.shows_exceptions = is_lost || !has_visitor_corner(session);
     if is_at_limit(session.world()) {
         status.limit = full_stop(&request::too_many_open());
     }

@@ -7,8 +7,8 @@ use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
 
 use mini_raft_course::counterexample::{Aim, CardStep, Explanation, card, explain, kept, stored};
+use mini_raft_protocol::Rule;
 use mini_raft_protocol::time::Micros;
-use mini_raft_protocol::{Breaks, Rule};
 use mini_raft_sim::scenario::link::{from_link, to_link};
 use mini_raft_sim::scenario::{Scenario, limits};
 use mini_raft_sim::timeline::Timeline;
@@ -182,6 +182,7 @@ impl Counterexamples {
                 let rules: Vec<Rule> = rules.iter().filter_map(|name| name.parse().ok()).collect();
                 self.open(&rules, if harm { Aim::Harm } else { Aim::Violation }, player, outbox)
             }
+            (CounterexampleMsg::Search, Some(case)) if !can_search(&case.rules) => Outcome::Nothing,
             (CounterexampleMsg::Search, Some(case)) => {
                 self.start_search(case.rules.clone(), case.aim, outbox)
             }
@@ -270,13 +271,14 @@ impl Counterexamples {
         let stored = match rules {
             [] => return Outcome::Nothing,
             [rule] => stored(*rule, aim),
-            // Without a rule of `Breaks::Pace`, the cluster is only slower, which a random search cannot detect.
-            // So the stored run of the first rule stands for all.
-            [first, ..] if rules.iter().all(|rule| rule.breaks() == Breaks::Pace) => stored(*first, aim),
             _ => None,
         };
         match stored {
             Some(scenario) => show(scenario, aim, player).unwrap_or(Outcome::Nothing),
+            None if !can_search(rules) => {
+                player.notices.show(NoticeView::short(Tone::Plain, text::rules::NO_SEARCH.get()));
+                Outcome::Nothing
+            }
             None => {
                 // The card of the search must not explain other rules.
                 player.run.counterexample.take_if(|case| case.rules != rules);
@@ -292,6 +294,11 @@ impl Counterexamples {
         outbox.worker_task = Some(WorkerTask::Start(search.request()));
         Outcome::Searching
     }
+}
+
+/// Whether a search makes sense. It looks only for violated guarantees, because a random run may be stuck for any reason.
+pub(crate) fn can_search(rules: &[Rule]) -> bool {
+    rules.iter().any(|rule| rule.breaks().is_guarantee())
 }
 
 /// Shows a counterexample, just before it goes wrong. Returns `None` if [`explain`] finds nothing.

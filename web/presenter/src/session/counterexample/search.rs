@@ -1,11 +1,12 @@
-//! Searches random runs for a *counterexample*: a run that goes wrong because some rules of Raft are left out.
+//! Searches random runs for a *counterexample*: a run that violates a guarantee because rules of Raft are left out.
 //!
 //! The search runs in a web worker, which exchanges lines of text with the page. This file has both ends: the page
 //! writes a `Search::request`, the worker runs `search`, and the page follows its progress with `read_output`.
 
-use mini_raft_course::counterexample::{self, Aim, name, shrink};
+use mini_raft_course::counterexample::{self, Aim, name, passes_with_all_rules, shrink};
 use mini_raft_protocol::Rule;
 use mini_raft_sim::scenario::Scenario;
+use mini_raft_sim::swarm::Wrong;
 
 /// The first word of a request to the worker.
 pub const SEARCH: &str = "search";
@@ -59,7 +60,8 @@ impl Search {
 /// In the worker: works on the request. Calls `send` with each part of the answer.
 ///
 /// A request reads `search violation 10000 500 rule-a,rule-b`: the aim, the first seed, the number of runs, and the rules.
-/// The answer has the next seed after each batch. It ends with `none`, or with `found`, the next seed and a scenario.
+/// The answer has the next seed after each batch, and after `found` while a run is made small. It ends with a scenario,
+/// or with `none`.
 pub fn search(request: &str, send: &mut dyn FnMut(&str)) {
     let words: Vec<&str> = request.split(' ').collect();
     let [_, aim, first, count, names] = words[..] else {
@@ -71,13 +73,16 @@ pub fn search(request: &str, send: &mut dyn FnMut(&str)) {
     let first = first.parse().unwrap_or(0);
     let count = count.parse().unwrap_or(0);
     for (done, seed) in (1..=count).zip(first..) {
-        if let Some(found) = counterexample::search(&rules, aim, seed) {
+        let found = counterexample::search(&rules, aim, seed);
+        if let Some(found) = found.filter(|(_, finding)| matches!(finding.wrong, Wrong::Broken(_))) {
             send(&format!("found {}\n", seed + 1));
             let mut scenario = shrink(&found, SHRINK_RUNS_MAX);
             scenario.name = name(&rules, aim);
             scenario.about.clear();
-            send(&format!("{}\n", scenario.to_json()));
-            return;
+            if passes_with_all_rules(&scenario) {
+                send(&format!("{}\n", scenario.to_json()));
+                return;
+            }
         }
         if done % BATCH == 0 {
             send(&format!("{}\n", seed + 1));
@@ -95,7 +100,7 @@ pub(super) fn read_output(output: &str, search: &mut Search) -> Option<Scenario>
         if line.starts_with('{') {
             search.is_running = false;
             search.is_shrinking = false;
-            return Scenario::from_json(line).ok();
+            return Scenario::from_json(line).inspect_err(|error| search.error = error.to_string()).ok();
         }
         if line == "none" {
             search.is_running = false;

@@ -56,17 +56,19 @@ fn suggestions(run: &ActiveRun, form: &LessonForm) -> Suggestions {
     let Some(outline) = outline(run, form) else { return Suggestions::default() };
     outline.suggestions(
         |step| text::steps::step(step.at, &step.command),
-        &|at| moment(run, at),
+        &|at| moment(run, at, form.only_asks),
         text::property,
     )
 }
 
-/// Names a moment by its move, or else by its time.
-fn moment(run: &ActiveRun, at: Micros) -> String {
-    let last = (1_usize..).zip(run.moves()).take_while(|(_, steps)| steps[0].0 <= at).last();
+/// Names a moment by its move, or else by its time. A lesson that `only_asks` ends with the moves that have begun.
+fn moment(run: &ActiveRun, at: Micros, only_asks: bool) -> String {
+    let (count, end) =
+        if only_asks { (run.moves_begun(), run.end_of_move()) } else { (usize::MAX, run.timeline().end()) };
+    let last = (1_usize..).zip(run.moves()).take(count).take_while(|(_, steps)| steps[0].0 <= at).last();
     match last.map(|(number, steps)| (number, Made::of(steps))) {
         None | Some((_, Made::LetRun)) => format!("at {} ms", at.0 / 1_000),
-        Some((number, _)) if at > run.timeline().end() => format!("after move {number}"),
+        Some((number, _)) if at > end => format!("if it runs on after move {number}"),
         Some((number, _)) => format!("in move {number} ({})", run.move_names()[number - 1]),
     }
 }
@@ -82,7 +84,7 @@ fn outline(run: &ActiveRun, form: &LessonForm) -> Option<Outline> {
         Outline::of_run(&run.scenario, run.timeline())
             .or_else(|| Outline::of_run(&run.without_shared_actions(), run.timeline()))?
     };
-    if play_scenario::is(&run.scenario) {
+    if play_scenario::has_client(&run.scenario) {
         outline.leave_out(play_scenario::is_scripted);
     }
     outline.sites.clone_from(&run.sites);

@@ -535,6 +535,9 @@ impl Course {
         let Some(open) = &self.open else { return };
         if let Some(name) = &open.name {
             self.syllabus.progress.lessons.insert(name.clone(), open.progress().clone());
+            if open.unit != Unit::Own {
+                self.syllabus.progress.latest = Some(name.clone());
+            }
         }
     }
 

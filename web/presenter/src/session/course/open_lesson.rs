@@ -440,7 +440,9 @@ impl OpenLesson {
         let run = self.attempt.rewind();
         // The solution of a task must not get into a run that has the student's work.
         let is_attempt = matches!(self.attempt.page(), Page::Task(_)) && player.run.is_touched;
-        if is_attempt || !self.is_on_screen(&run, player) {
+        if let Some(setup) = self.attempt.setup_of_solution() {
+            self.begin_task_with(&setup, player);
+        } else if is_attempt || !self.is_on_screen(&run, player) {
             self.show_run(run, self.destination_of_rewind(), player);
         }
         self.demo = Some(self.attempt.demonstrate(player.run.present()));

@@ -3,9 +3,11 @@
 use mini_raft_course::answer::AnswerPart;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::lesson::{About, Mark, Question};
+use mini_raft_course::moves::by_hand;
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_protocol::NodeId;
 use mini_raft_sim::cluster::Command;
+use mini_raft_sim::scenario::Action;
 
 use super::{Course, OpenLesson};
 use crate::msg::Unit;
@@ -59,7 +61,7 @@ impl Course {
     /// The parts that the student has met so far, or all if the student wants that. `None` if no lesson is open.
     pub fn parts(&self) -> Option<Parts> {
         let open = self.open()?;
-        let mut known = open.parts_before.union(open.attempt.introduced());
+        let mut known = open.parts_before.union(open.own_parts());
         if !matches!(open.attempt.page(), Page::Task(_)) {
             // Only a task can begin again with other timers.
             known = known.without(Parts::of(&[Part::TimerSettings]));
@@ -138,6 +140,27 @@ impl Course {
 }
 
 impl OpenLesson {
+    /// The parts that this lesson has introduced so far. A teacher's task also has all that its solution uses.
+    pub(crate) fn own_parts(&self) -> Parts {
+        // Such steps are usually the scenario's, and would bring the whole laboratory.
+        let actions = self.teachers_moves().map(Action::of);
+        let used =
+            actions.filter(|action| !matches!(action, Action::Timers | Action::Chance)).map(Part::of_action);
+        used.fold(self.attempt.introduced(), Parts::with)
+    }
+
+    /// The solution of the current page, if that is a teacher's task. A task by hand has the controls of a lecture.
+    pub(in crate::session) fn teachers_moves(&self) -> impl Iterator<Item = &Command> {
+        let lesson = &self.attempt.lesson;
+        let task = match self.attempt.page() {
+            Page::Task(task) if self.unit == Unit::Own => Some(&lesson.tasks[task]),
+            _ => None,
+        };
+        let task = task
+            .filter(|task| by_hand::start(&task.start.as_ref().unwrap_or(&lesson.start).scenario).is_none());
+        task.into_iter().flat_map(|task| &task.solution).map(|step| &step.command)
+    }
+
     /// Whether the current page explains a part of the form, or may need it.
     pub(super) fn is_about_form(&self) -> bool {
         const OF_FORM: [Part; 5] =

@@ -28,7 +28,7 @@ use self::observations::Observations;
 use self::requests::Requests;
 use self::writes::CommittedWrites;
 use super::outbox::Outbox;
-use super::player::{Destination, Player};
+use super::player::{Destination, NoticeView, Player, Tone};
 use super::recording::{play_recording, run_of};
 use super::run::ActiveRun;
 use crate::analysis::requests::UserRequest;
@@ -169,7 +169,8 @@ impl LiveCluster {
             (LiveMsg::Connect { by, chaos }, feed) => {
                 *feed = Some(Feed::new(by, chaos));
                 self.requests.forget_all();
-                player.playback.follows_live = true;
+                // Until the first events arrive, another run may stay on the screen, at its own speed.
+                player.playback.follows_live = player.run.slot == RunSlot::Cluster;
             }
             (LiveMsg::Lines(lines), Some(feed)) => {
                 if let Some(why) = feed.identity.check(&lines, &feed.reader) {
@@ -188,6 +189,11 @@ impl LiveCluster {
             (LiveMsg::Lost(outage), Some(feed)) => {
                 feed.outage = Some(outage);
                 feed.cuts.on_outage();
+                // The picture of the cluster has a note of its own.
+                if player.run.slot != RunSlot::Cluster {
+                    let why = text::live::why_refused(outage).unwrap_or(text::live::NO_ANSWER.get());
+                    player.notices.show(NoticeView::short(Tone::Bad, why));
+                }
             }
             (LiveMsg::Lines(_) | LiveMsg::Lost(_), None) => {}
             (LiveMsg::Reply(reply), feed) => {
@@ -326,7 +332,7 @@ impl Feed {
         let record = Arc::new(self.reader.record().clone());
         // The first events replace the run on the screen. Later ones extend it.
         if was_empty && record.next() > 0 {
-            let follows = player.playback.follows_live;
+            let follows = player.playback.follows_live || player.run.slot != RunSlot::Cluster;
             let about = text::live::about(&self.node, self.reader.sources().len() as u64);
             let run = run_of(text::live::NAME.to_owned(), about, Micros::MAX, record);
             play_recording(run, Destination::Slot(RunSlot::Cluster), player);

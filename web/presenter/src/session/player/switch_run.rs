@@ -176,7 +176,10 @@ impl Player {
             run.sites.clone_from(&self.run.sites);
         }
         run.opened_from = self.run.lesson_to_return_to().cloned();
-        self.begin(run, Handover { destination: self.destination_of_restart(), ..Handover::default() });
+        // *Teach by hand* returns to the slot of a lecture, which must therefore stay one.
+        let ends_lecture = self.run.began_by_hand && !run.began_by_hand;
+        let destination = if ends_lecture { Destination::NewSlot } else { self.destination_of_restart() };
+        self.begin(run, Handover { destination, ..Handover::default() });
     }
 
     /// Gives a new run the slot of the one on the screen. That one is kept unless the new run merely repeats it.

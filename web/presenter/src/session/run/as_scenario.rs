@@ -46,7 +46,7 @@ impl ActiveRun {
         }
         if self.began_by_hand {
             given.steps.retain(|step| step.at <= self.earliest);
-        } else if play_scenario::is(&given) {
+        } else if play_scenario::has_client(&given) {
             given.steps.retain(|step| play_scenario::is_scripted(&step.command));
         } else if let Some(known) = library().iter().map(Builtin::scenario).find(|it| it.name == given.name) {
             given.steps.retain(|step| known.steps.contains(step));

@@ -74,7 +74,7 @@ pub struct ActiveRun {
     /// Where it is kept. The player sets it.
     pub(super) slot: RunSlot,
     /// Whether the user has acted in this run, or has chosen its settings.
-    pub(super) is_touched: bool,
+    pub(crate) is_touched: bool,
     /// The lesson that has begun this run, and the student's state in it. In a numbered slot, the run is a copy.
     pub(super) lesson: Option<LessonBookmark>,
     /// The lesson from which the user has opened this run.

@@ -13,6 +13,7 @@ mod tests;
 use mini_raft_course::attempt::Page;
 use mini_raft_course::parts::{Part, Parts};
 use mini_raft_protocol::RoleName;
+use mini_raft_sim::cluster::Command;
 use mini_raft_sim::servers::running;
 
 use super::PageSession;
@@ -40,6 +41,8 @@ pub struct Screen {
     pub(crate) is_figure: bool,
     /// Whether the card shows a task of a lesson.
     pub(crate) is_task: bool,
+    /// Whether that task is a teacher's, who has split the network to solve it.
+    pub(crate) needs_split: bool,
     /// Whether several servers take themselves for the leader.
     pub(crate) has_several_leaders: bool,
 }
@@ -201,7 +204,7 @@ impl Screen {
             Feature::WhatIfTools => {
                 self.parts.has(Part::WhatIf) && (is_whole_page || self.mode != PageMode::Laboratory)
             }
-            Feature::SplitButton => !is_learn,
+            Feature::SplitButton => !is_learn || self.needs_split,
             Feature::SuggestedValues => is_play,
             Feature::MessageDetails => is_play && self.has(Feature::Column),
             Feature::StartOver => is_play,
@@ -287,6 +290,7 @@ impl PageSession {
                 .values()
                 .any(|disk| disk.log.len() > GIVEN_ENTRIES_MAX),
             is_task: self.course.open().is_some_and(|open| matches!(open.attempt.page(), Page::Task(_))),
+            needs_split: self.has_teacher_made(|command| matches!(command, Command::Partition { .. })),
             has_several_leaders: running(self.world()).filter(|node| node.role() == RoleName::Leader).count()
                 > 1,
             are_experiments_open: self.wants_experiments.unwrap_or(!is_on_projector),

@@ -235,12 +235,7 @@ fn a_search_finds_another_run() {
         session.counterexample().is_none()
             && session.counterexamples.search().is_some_and(|search| search.is_running)
     );
-    let Some(WorkerTask::Start(request)) = session.outbox.worker_task.take() else {
-        panic!("the worker searches")
-    };
-    let mut output = String::new();
-    search(&request, &mut |part| output += part);
-    session.update(Msg::WorkerOutput(output));
+    finish_search(&mut session);
     let search = session.counterexamples.search().expect("it says how many runs it took");
     assert!(!search.is_running && search.runs > 0);
     let case = session.counterexample().expect("it was found");
@@ -317,4 +312,50 @@ fn a_violation_in_a_joint_configuration_counts_the_voters_that_lack_their_majori
     session.update(PlaybackMsg::SkipAhead);
     let found = format!("{:?}", session.run().present().checks().violations());
     assert!(found.contains("only 1 of 3 old voters has it on disk. A majority is 2."), "{found}");
+}
+
+/// Lets the worker finish the search that the page has asked for.
+fn finish_search(session: &mut PageSession) {
+    let Some(WorkerTask::Start(request)) = session.outbox.worker_task.take() else {
+        panic!("the worker searches")
+    };
+    let mut output = String::new();
+    search(&request, &mut |part| output += part);
+    session.update(Msg::WorkerOutput(output));
+}
+
+#[test]
+fn what_a_search_finds_breaks_a_guarantee_and_passes_with_all_rules() {
+    for rules in [["one-vote-per-term", "higher-term-adopted"], ["commit-majority", "log-up-to-date"]] {
+        let mut session = session();
+        open(&mut session, &rules, false);
+        for _ in 0..4 {
+            finish_search(&mut session);
+            let case = session.counterexample().expect("it was found");
+            assert!(case.why.broken.is_some(), "{rules:?}");
+            assert!(case.with_all_rules().present().checks().broken().is_empty(), "{rules:?}");
+            session.update(CounterexampleMsg::Search);
+        }
+    }
+}
+
+#[test]
+fn a_rule_that_protects_no_guarantee_has_only_its_written_card() {
+    let mut session = session();
+    for item in crate::panels::rules::view::groups().into_iter().flat_map(|group| group.items) {
+        open(&mut session, &[item.name], false);
+        let breaks_guarantee = session.counterexample().is_some_and(|case| case.why.broken.is_some());
+        session.update(CounterexampleMsg::Search);
+        let offers = [item.can_search, card(&session).can_search, session.counterexamples.is_searching()];
+        assert_eq!(offers, [breaks_guarantee; 3], "{}", item.name);
+    }
+    let session = at_link("#break=higher-term-adopted,lost-append-noticed");
+    assert!(!session.counterexamples.is_searching() && session.notice().title.contains("cannot search"));
+}
+
+#[test]
+fn a_search_whose_result_cannot_be_read_says_so() {
+    let mut session = at_link("#break=one-vote-per-term,commit-majority");
+    session.update(Msg::WorkerOutput("found 10001\n{}\n".to_owned()));
+    assert!(card(&session).search.is_some_and(|search| !search.is_running && !search.status.is_empty()));
 }

@@ -210,3 +210,23 @@ fn a_mark_has_the_initial_of_its_servers_name() {
         assert_eq!(mark_label(&at_link(link).names(), NodeId(2)), (initial.to_owned(), digit.to_owned()));
     }
 }
+
+#[test]
+fn after_a_click_the_caption_tells_of_the_chosen_event() {
+    for (rule, _, words) in FIRST {
+        let mut session = example_at(0);
+        click(&mut session, rule);
+        let caption = super::experiments::caption(&session);
+        assert!(caption.contains(words), "{rule:?}: {caption}");
+    }
+}
+
+#[test]
+fn an_action_by_key_ends_the_claim_that_no_server_applies_a_rule() {
+    let mut session = at_link("#s=default&t=900000");
+    session.update(Msg::ShowRule(R::DeleteConflict));
+    assert!(session.rule_outcome(R::DeleteConflict).0.starts_with("No server applies"));
+    session.update(Msg::MenuKey { key: 'C', focused: Some(3) });
+    assert!(!session.world().runs(NodeId(3)));
+    assert_eq!(session.rule_outcome(R::DeleteConflict).0, "");
+}

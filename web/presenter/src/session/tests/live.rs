@@ -252,3 +252,18 @@ fn a_refusal_ends_when_the_node_is_back() {
     session.update(LiveMsg::Lines(view.replace("\"t_us\":2,", "\"t_us\":1700000,")));
     assert_eq!(session.refusal(), None);
 }
+
+#[test]
+fn a_simulation_keeps_its_speed_while_the_page_waits_for_a_node_and_says_that_it_is_down() {
+    let mut session = session();
+    let speed = session.present_speed();
+    session.update(LiveMsg::Connect { by: "node-0".to_owned(), chaos: false });
+    session.update(LiveMsg::Lost(Outage::NoAnswer));
+    assert_eq!(session.present_speed(), speed);
+    assert!(session.notice().title.starts_with("The node does not answer"));
+    session.update(LiveMsg::Lines(recording()));
+    assert_eq!(
+        (session.source(), &*session.notice().title),
+        (RunSource::Live { chaos: false, now: true }, "")
+    );
+}

@@ -5,6 +5,7 @@ mod bookmarks;
 mod by_hand;
 mod card_actions;
 mod causes;
+mod changed_settings;
 mod counterexamples;
 mod course;
 mod course_in_chinese;
@@ -62,6 +63,7 @@ mod view_options;
 mod violations;
 mod visible_ends;
 mod visitor;
+mod voters;
 mod writes_through_faults;
 
 use std::assert_matches;

@@ -198,7 +198,7 @@ fn a_snapshot_has_a_caption() {
 }
 
 #[test]
-fn only_the_caption_tells_of_a_repair_and_the_lost_write_stands_at_you() {
+fn only_the_caption_tells_of_a_repair_and_the_corner_of_you_has_what_the_client_knows() {
     for mode in [PageMode::Play, PageMode::Laboratory] {
         let mut session = after(12.0);
         session.update(Msg::SwitchMode(mode));
@@ -215,12 +215,12 @@ fn only_the_caption_tells_of_a_repair_and_the_lost_write_stands_at_you() {
         let corner = |session: &PageSession| {
             scene(session).clients.iter().find(|client| client.name == "you").expect("it has sent").sentence()
         };
-        assert_eq!(corner(&session), "you: “name = Emil”; not committed ✕.");
+        assert_eq!(corner(&session), "you: “name = Ada”; done ✓.");
         let status = form_status(&session);
         assert!(status.exceptions.contains("name = Emil") && !status.shows_exceptions);
         act(&mut session, set("name", "Ida"));
         run_for(&mut session, 1_000);
-        assert_eq!(corner(&session), "you: “name = Ida”; done ✓; 1 earlier: not committed.");
+        assert_eq!(corner(&session), "you: “name = Ida”; done ✓.");
     }
 }
 

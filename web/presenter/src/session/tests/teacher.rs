@@ -6,11 +6,15 @@ use mini_raft_course::lesson::{Lesson, Question};
 use mini_raft_course::parts::Part;
 use mini_raft_course::what_if::repair::Back;
 
-use super::by_hand::{at_c, at_task_of};
+use super::by_hand::{at_c, at_task_of, is_solved};
+use super::first_minute::{after, watch};
+use super::visitor::leader;
 use super::*;
-use crate::msg::{CourseMsg, PageMode, ShareMsg};
+use crate::msg::{ByHandMsg, CourseMsg, PageMode, ShareMsg};
 use crate::panels::lesson::view::lesson_view;
 use crate::panels::what_if::view::{Chance, Overlays, what_if_view};
+use crate::stage_layout::split::small_side;
+use crate::test_support::random_runs::{latency, set};
 
 const FIGURE_7: &str = "#logs=1,1,1,4,4,5,5,6,6,6/1,1,1,4,4,5,5,6,6/1,1,1,4/1,1,1,4,4,5,5,6,6,6,6/\
                         1,1,1,4,4,5,5,6,6,6,7,7/1,1,1,4,4,4,4/1,1,1,2,2,2,3,3,3,3,3";
@@ -289,4 +293,93 @@ fn students_read_each_goal_as_one_line_that_the_teacher_has_seen() {
             assert_eq!(lines(&teacher, &form), ["换一个领导者"]);
         }
     }
+}
+
+/// Returns a student at the task that is made of the teacher's run, with the first goal that has these words.
+fn at_task_with_goal(teacher: &PageSession, words: &str) -> PageSession {
+    let goals = lesson_suggestions(teacher.run()).goals;
+    let goal = goals.iter().find(|goal| goal.name.contains(words)).expect(words).json.clone();
+    at_task_of(lesson_draft(teacher.run(), &LessonForm { goal, ..form(teacher, "could win") }).0)
+}
+
+fn play_for(session: &mut PageSession, millis: u64) {
+    session.update_and_finish(PlaybackMsg::RunTo { at_us: session.now().0 + 1_000 * millis });
+}
+
+#[test]
+fn a_task_that_comes_true_by_itself_is_not_solved() {
+    let mut teacher = at_link("#s=election_safety&t=500000&view=play");
+    teacher.update(ClusterMsg::Crash(1));
+    play_for(&mut teacher, 2_000);
+    let mut student = at_task_with_goal(&teacher, "");
+    let start = student.now();
+    assert!(!student.screen().parts.has(Part::Laboratory), "the scenario's steps are not the teacher's");
+    play_for(&mut student, 120_000);
+    student.update(ClusterMsg::Crash(1));
+    assert!(!is_solved(&student));
+    assert!(lesson_view(&student).is_some_and(|card| card.state.words.contains("by itself")));
+
+    student.update(CourseMsg::Proceed);
+    assert_eq!(student.now(), start);
+    student.update(ClusterMsg::Crash(1));
+    play_for(&mut student, 5_000);
+    assert!(is_solved(&student));
+}
+
+#[test]
+fn the_teachers_own_clicks_solve_the_task() {
+    for writes_first in [false, true] {
+        let click = |session: &mut PageSession| {
+            let old = leader(session);
+            let op = Op::Set { key: "city".into(), value: "Bern".into() };
+            let mut actions =
+                [ClusterMsg::Isolate(old), ClusterMsg::Request { op, to: Some(old), once: false }];
+            actions.rotate_left(usize::from(writes_first));
+            actions.into_iter().for_each(|action| session.update(action));
+            play_for(session, 2_500);
+            session.update(ClusterMsg::HealAll);
+            play_for(session, 4_000);
+        };
+        let mut teacher = after(16.0);
+        click(&mut teacher);
+        let mut student = at_task_with_goal(&teacher, "vanishes");
+        click(&mut student);
+        assert!(is_solved(&student), "{writes_first}");
+    }
+}
+
+#[test]
+fn the_student_has_each_control_that_the_teacher_has_used() {
+    let mut teacher = after(16.0);
+    teacher.update(ClusterMsg::Partition(small_side(teacher.world())));
+    watch(&mut teacher, 20.0);
+    let screen = at_task_with_goal(&teacher, "leads").screen();
+    assert!(screen.has(Feature::SplitButton) && !screen.parts.has(Part::Laboratory));
+
+    teacher.update(latency(5.0, 10.0));
+    teacher.update(set("city", "Oslo"));
+    play_for(&mut teacher, 1_000);
+    assert!(at_task_with_goal(&teacher, "Oslo").screen().parts.has(Part::Laboratory));
+}
+
+#[test]
+fn a_question_in_the_middle_of_a_lecture_names_no_later_move() {
+    let mut teacher = at_c();
+    teacher.update_and_finish(ByHandMsg::GoTo(4));
+    let names: Vec<String> =
+        question_suggestions(teacher.run()).answers.into_iter().map(|it| it.name).collect();
+    assert!(
+        names.iter().all(|name| !name.contains(" move ") || name.contains("if it runs on after move 4")),
+        "{names:?}"
+    );
+}
+
+#[test]
+fn words_for_one_goal_do_not_name_another() {
+    let teacher = teacher(FIGURE_8_C, 0);
+    let mut form = LessonForm { own_goal_name: "Crown it".to_owned(), ..form(&teacher, "could win") };
+    form.described_goal.clone_from(&form.goal);
+    assert!(lesson_draft(teacher.run(), &form).0.contains("Crown it"));
+    form.goal = lesson_suggestions(teacher.run()).goals.pop().expect("it has several").json;
+    assert!(!lesson_draft(teacher.run(), &form).0.contains("Crown it"));
 }

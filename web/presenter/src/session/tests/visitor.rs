@@ -101,7 +101,7 @@ fn in_the_laboratory_three_writes_to_an_isolated_leader_make_three_entries_and_e
     run_for(&mut session, 30_000);
     for session in [&reloaded(&mut session), &session] {
         assert_eq!(form_status(session).exceptions, "Not committed, and in no log: n = 1, n = 2 and n = 3.");
-        assert_eq!(people(session)[1], "you: “n = 3”; not committed ✕; and 2 more.");
+        assert_eq!(people(session)[1], "you: “n = 3”; outcome unknown.");
         assert!(!form_status(session).shows_result, "the result of n = 3 stands once");
     }
     session.update(PlaybackMsg::Seek { at_us: before_healing });

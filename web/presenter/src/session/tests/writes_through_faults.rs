@@ -1,7 +1,10 @@
 //! Play's client goes on writing through every fault, and the page tells what becomes of each write.
 
 use mini_raft_course::authoring::LessonForm;
-use mini_raft_sim::cluster::EventKind;
+use mini_raft_protocol::Fact;
+use mini_raft_protocol::rng::Rng;
+use mini_raft_sim::cluster::event::ClientError;
+use mini_raft_sim::cluster::{EventKind, NetworkPayload};
 use mini_raft_sim::kv::KvMachine;
 
 use super::first_minute::{after, watch};
@@ -75,9 +78,9 @@ fn it_writes_through_a_crash_a_cut_and_a_split() {
         assert_all_readable(&reader);
         assert!(reader.session.world().clients().all(|client| client.queued() == 0));
         for value in sent {
-            let fates =
-                [format!("commits city = {value}"), format!("{value} is lost"), format!("{value} survives")];
-            if !fates.iter().any(|fate| reported.contains(fate)) {
+            let is_fate =
+                |line: &str| line.contains(&value) && (line.contains(" lost") || line.contains(" surviv"));
+            if !reported.contains(&format!("commits city = {value}")) && !reported.lines().any(is_fate) {
                 unreported.push(format!("{value} after {actions:?} in case {case}: {}", reader.transcript()));
             }
         }
@@ -107,11 +110,11 @@ fn writes_that_have_waited_for_a_majority_are_counted_when_they_are_committed() 
     assert!(!later.contains("sent city = Cairo"), "{transcript}");
 }
 
-/// Returns the values of the writes that have ended without a confirmation.
+/// Returns the values of the writes that have ended with neither a confirmation nor a refusal.
 fn unconfirmed_since(session: &PageSession, first_event: u64) -> impl Iterator<Item = String> {
     let events = session.past().events.iter().filter(move |event| event.seq >= first_event);
     events.filter_map(|event| match &event.kind {
-        EventKind::Return { op, result: Err(_), .. } => Some(op.value()?.to_string()),
+        EventKind::Return { op, result: Err(ClientError::Unknown), .. } => Some(op.value()?.to_string()),
         _ => None,
     })
 }
@@ -208,14 +211,6 @@ fn after_split_with(first: Op) -> PageSession {
 }
 
 #[test]
-fn the_verdict_on_a_lost_write_is_never_cut_short() {
-    let mut session = after_split_with(Op::Set { key: "city".into(), value: "Bern".into() });
-    session.update(set("city", "Rome"));
-    let words = words_on_phone(&mut session);
-    assert!(words.iter().any(|line| line.starts_with('1') && line.ends_with("not committed")), "{words:?}");
-}
-
-#[test]
 fn a_late_refusal_is_seen_and_called_earlier() {
     let mut session = after_split_with(Op::Get { key: "city".into() });
     let expected = "Your earlier request to get “city”: refused, so nothing was read.";
@@ -224,18 +219,19 @@ fn a_late_refusal_is_seen_and_called_earlier() {
 }
 
 #[test]
-fn a_refusal_that_follows_the_lost_write_is_called_later() {
+fn the_card_of_the_visitor_shows_what_the_client_was_told() {
     let mut session = after(16.0);
     let old = leader(&session);
     session.update(ClusterMsg::Partition(small_side(session.world())));
     session.update(request(Op::Set { key: "city".into(), value: "Bern".into() }, Some(old)));
-    session.update(request(Op::Get { key: "city".into() }, Some(old)));
     play_until(&mut session, "a successor", |session| leader(session) != old);
-    session.update(set("city", "Oslo"));
     watch(&mut session, 10.0);
     session.update(ClusterMsg::HealAll);
     watch(&mut session, 15.0);
-    assert_eq!(lines(&session, "you"), ["city = Bern", "not committed ✕", "later: refused"]);
+    assert_eq!(lines(&session, "you"), ["city = Bern", "outcome unknown"]);
+    let status = form_status(&session);
+    assert!(status.shows_exceptions && status.exceptions.ends_with("in no log: city = Bern."));
+    assert!(!(session.hear().concat() + &status.result).contains("may or may not"));
 }
 
 #[test]
@@ -296,4 +292,163 @@ fn in_a_split_the_card_asks_for_an_answer_only_after_its_own_request() {
             }
         }
     }
+}
+
+#[test]
+fn one_sentence_tells_of_all_writes_that_a_commit_decides() {
+    let mut reader = Reader::of(after(0.0));
+    reader.read_for(19.0);
+    reader.act(ClusterMsg::Crash(0));
+    reader.read_for(4.0);
+    reader.act(ClusterMsg::Partition(small_side(reader.session.world())));
+    let mut followers = (1..5).filter(|node| *node != leader(&reader.session));
+    let second = followers.next_back().expect("it has followers");
+    reader.act(ClusterMsg::Crash(second));
+    reader.read_until(|session| unconfirmed_since(session, 0).count() == 2);
+    reader.act(ClusterMsg::Restart(0));
+    reader.act(ClusterMsg::Restart(second));
+    reader.read_for(40.0);
+    reader.assert_readable("The unconfirmed writes city = ");
+}
+
+/// Returns all events up to the present. The page keeps only the latest, so the run is played again.
+fn all_events(session: &PageSession) -> Vec<mini_raft_sim::cluster::Event> {
+    let mut events = Vec::new();
+    let steps = session.run().present().journal().to_vec();
+    mini_raft_sim::checked_run::Run::new(session.world().setup().clone(), steps, &mut events)
+        .run_until(session.now(), &mut events);
+    events
+}
+
+#[test]
+fn in_random_runs_each_write_that_a_new_leader_decides_gets_its_true_fate() {
+    let (mut told, mut several) = (0, 0);
+    for case in 0..mini_raft_sweep::short_or_full(12, 100) {
+        let mut rng = Rng::new(case);
+        let mut reader = Reader::new((case % 12) as u32);
+        for _ in 0..4 {
+            let node = rng.below(5) as u32;
+            let world = reader.session.world();
+            let target = world.leader().map_or(node, |leader| leader.0);
+            reader.session.update(match rng.below(6) {
+                0 => ClusterMsg::Crash(node),
+                1 => ClusterMsg::Crash(target),
+                2 => ClusterMsg::Isolate(target),
+                3 => ClusterMsg::Restart(node),
+                _ => ClusterMsg::Partition(small_side(world)),
+            });
+            reader.read_for(1.0 + rng.below(12) as f64);
+        }
+        reader.session.update(ClusterMsg::HealAll);
+        // A server that runs refuses this.
+        (0..5).for_each(|node| reader.session.update(ClusterMsg::Restart(node)));
+        reader.read_for(40.0);
+
+        // From the events alone: the unknown writes that each leader's first commit finds undecided.
+        let events = all_events(&reader.session);
+        let applied_at = |number| {
+            events.iter().position(|event| {
+                matches!(&event.kind, EventKind::Apply { entry, .. }
+                    if crate::analysis::data::command(entry).is_some_and(|sent| sent.request == number))
+            })
+        };
+        let mut expected = std::collections::BTreeMap::<usize, Vec<(String, bool)>>::new();
+        for (sent, event) in events.iter().enumerate() {
+            let EventKind::Invoke { request: number, op, .. } = &event.kind else { continue };
+            let is_unknown = events.iter().any(|end| {
+                matches!(&end.kind, EventKind::Return { request, result: Err(ClientError::Unknown), .. } if request == number)
+            });
+            let mut won = None;
+            let commit = (sent..events.len()).find(|at| {
+                won = events[*at].kind.is_election_win().then_some(events[*at].term).or(won);
+                matches!(events[*at].kind, EventKind::Fact(Fact::Committed { .. }))
+                    && won == Some(events[*at].term)
+            });
+            let Some(commit) = commit.filter(|_| is_unknown) else { continue };
+            if (*number..number + 9).all(|later| applied_at(later).is_none_or(|at| at > commit)) {
+                let value = op.value().expect("it is a write").to_string();
+                expected.entry(commit).or_default().push((value, applied_at(*number).is_some()));
+            }
+        }
+        let sentences: Vec<&str> =
+            reader.captions.iter().flat_map(|caption| caption.text.split(". ")).collect();
+        for writes in expected.values() {
+            several += usize::from(writes.len() > 1);
+            for (value, has_survived) in writes {
+                let fate = if *has_survived { "surviv" } else { " lost" };
+                let is_told = |words: &&str| {
+                    words.contains(fate) && (words.contains(value) || words.contains("earlier ones"))
+                };
+                assert!(
+                    sentences.iter().any(is_told),
+                    "{value}{fate} in case {case}: {}",
+                    reader.transcript()
+                );
+                told += 1;
+            }
+        }
+        let unknown: Vec<&str> = events
+            .iter()
+            .filter_map(|event| match &event.kind {
+                EventKind::Return { op, request, result: Err(ClientError::Unknown), .. }
+                    if applied_at(*request).is_none() =>
+                {
+                    op.value().map(|value| &**value)
+                }
+                _ => None,
+            })
+            .collect();
+        for words in sentences.iter().filter(|words| words.contains(" lost") && words.contains("city")) {
+            let mut named = words.split("city = ").skip(1).filter_map(|rest| rest.split(' ').next());
+            assert!(
+                named.all(|value| unknown.contains(&value)),
+                "{words} in case {case}: {}",
+                reader.transcript()
+            );
+        }
+    }
+    assert!(told >= 10 && several > 0, "{told}, {several}");
+}
+
+#[test]
+fn a_read_that_has_timed_out_is_not_answered_later() {
+    let mut reader = Reader::of(after(16.0));
+    let followers = [1, 2, 3].map(|step| (leader(&reader.session) + step) % 5);
+    followers.iter().for_each(|node| reader.act(ClusterMsg::Crash(*node)));
+    reader.act(request(Op::Get { key: "city".into() }, None));
+    reader.act(set("city", "Oslo"));
+    reader.act(PlaybackMsg::RunTo { at_us: reader.session.now().0 + 11_000_000 });
+    reader.act(ClusterMsg::Restart(followers[0]));
+    reader.act(PlaybackMsg::Play);
+    reader.read_for(20.0);
+    reader.assert_reported(&["commits city = Oslo"]);
+    reader.assert_never("answers “");
+}
+
+#[test]
+fn the_end_of_a_write_is_seen_whatever_happens_while_its_answer_flies() {
+    let actions: [fn(&PageSession) -> ClusterMsg; 2] =
+        [|session| ClusterMsg::Crash(leader(session)), |_| set("city", "Oslo")];
+    for action in actions {
+        let mut session = after(0.0);
+        play_until(&mut session, "an answer", |session| {
+            session.world().flights().any(|flight| matches!(*flight.payload, NetworkPayload::Reply { .. }))
+        });
+        session.update(action(&session));
+        play_until(&mut session, "its end", |session| !lines(session, "app")[1].starts_with("waits"));
+        assert_eq!(lines(&session, "app"), ["city = Lima", "done ✓"]);
+    }
+}
+
+#[test]
+fn it_stops_for_the_visitor_whatever_rules_are_left_out() {
+    let mut session = after(0.0);
+    let mut typed = session.settings.typed.clone();
+    typed.without.push("log-up-to-date".to_owned());
+    session.update(Msg::ApplySettings(typed));
+    let mut session = session.reloaded();
+    session.update(PlaybackMsg::RunTo { at_us: 1_300_000 });
+    session.update(set("city", "Oslo"));
+    session.update(PlaybackMsg::RunTo { at_us: 5_000_000 });
+    assert_eq!(city(&session, leader(&session)).as_deref(), Some("Oslo"));
 }

@@ -69,6 +69,9 @@ pub(super) fn words(check: &VoteCheck, sign: Sign, ends @ (sender, receiver): En
                     "{voter} steps down for term {term}. It has a more up-to-date log, so it refuses {candidate}."
                 ),
                 (Sign::Fails, _) => tr!("{voter} has a more up-to-date log, so it refuses {candidate}."),
+                (_, Some(RoleName::Leader)) => {
+                    tr!("{voter} steps down for term {term}, and votes for {candidate}.")
+                }
                 _ => full_stop(&vote::answer(voter, candidate, term, vote::Answer::YES)),
             };
             (t!("Is the log up-to-date enough?"), compared_logs(theirs, ours, ends), outcome)
