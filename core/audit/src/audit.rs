@@ -12,6 +12,8 @@
 //!   on an unconfirmed guess, `finish` fails and proposes a *mapping*: a file with the program's names for the fields.
 //! - `coverage` and `skipped` refuse a log of which next to nothing could be judged.
 //! - `clock` notices a second run in the same file, which is not judged.
+//!
+//! A log without a finding is also refused if one of its gaps is a fault that its writer can mend.
 
 use std::collections::BTreeMap;
 
@@ -133,7 +135,8 @@ impl Audit {
     ///
     /// # Errors
     /// The log cannot be read, is empty, or has no message of Raft that the judge recognises. Or it has no finding,
-    /// and the judge has not read, or has had to skip, the votes or the entries.
+    /// and a fault of the log has switched a check off, or the judge has not read, or has had to skip, the votes or the
+    /// entries.
     pub fn finish(self) -> Result<Report, ReadError> {
         self.finish_with_history().map(|(report, _)| report)
     }
@@ -228,7 +231,7 @@ impl Audit {
         Err(ReadError { line, problem, needs_mapping: true })
     }
 
-    /// Refuses a log whose lines can all be read, but which is recorded so that next to nothing can be judged.
+    /// Refuses a log whose lines can all be read, but which has a fault, or of which next to nothing can be judged.
     fn check_recording(&self) -> Result<(), ReadError> {
         let Judge { messages, verdicts, .. } = &self.judge;
         let servers = self.judge.servers();
@@ -247,7 +250,11 @@ impl Audit {
             );
             return Err(ReadError::at(first.at.line, problem));
         }
-        self.skipped.check_answers(&self.judge)?;
+        if let Some((line, unchecked)) = verdicts.first_fault() {
+            let problem =
+                format!("a fault of the log keeps the judge from checking the following. {unchecked}");
+            return Err(ReadError::at(line, problem));
+        }
         self.coverage.check(&self.judge, &self.mapping)?;
         self.skipped.check_gaps(&self.judge)
     }

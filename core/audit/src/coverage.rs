@@ -119,14 +119,6 @@ impl Coverage {
 
     /// Refuses a log without elections or replication, if it has a suspect for them.
     pub(crate) fn check(&self, judge: &Judge, mapping: &Mapping) -> Result<(), ReadError> {
-        if let Some((line, _)) = judge.verdicts.first(Gap::JoinedLines)
-            && !(self.has_votes && self.replication.has_entries)
-        {
-            return Err(ReadError::at(
-                line,
-                "this line has several events; end each event with a line break",
-            ));
-        }
         if let Some(Suspect { line, name }) = &self.unlisted_server
             && (!self.has_votes || self.replication.first_append.is_none())
         {

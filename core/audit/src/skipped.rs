@@ -8,13 +8,12 @@ use crate::read::{Decoded, ReadError};
 use crate::rules::{Gap, Judge, Leniency, Route};
 
 /// The gaps that keep the rules about logs from judging any entry, beginning with those that cover the whole log.
-const GAPS_OVER_ENTRIES: [Gap; 5] =
-    [Gap::AssumedZero, Gap::MisnumberedEntry, Gap::OwnNumbering, Gap::HiddenLog, Gap::UnlistedServer];
+const GAPS_OVER_ENTRIES: [Gap; 4] =
+    [Gap::AssumedZero, Gap::MisnumberedEntry, Gap::OwnNumbering, Gap::HiddenLog];
 
 /// How much of the talk between servers the judge has skipped.
 #[derive(Debug, Default)]
 pub(crate) struct Skipped {
-    unmatched_answers: u64,
     /// The successes to requests with entries, by whether they prove anything about those.
     judged_successes: u64,
     skipped_successes: u64,
@@ -25,7 +24,6 @@ pub(crate) struct Skipped {
 impl Skipped {
     /// Counts a message, before the judge gets it.
     pub(crate) fn observe(&mut self, line: u64, route: &Route, decoded: &Decoded<'_>, judge: &Judge) {
-        self.unmatched_answers += u64::from(decoded.gaps.iter().any(|(gap, _)| *gap == Gap::UnlinkedAnswer));
         if let Message::AppendEntriesReply { success: true, .. } = decoded.message
             && let Some(Message::AppendEntries(request)) =
                 judge.link(route).asked().map(|asked| asked.message)
@@ -46,20 +44,6 @@ impl Skipped {
                 None => self.judged_successes += 1,
             }
         }
-    }
-
-    /// Refuses a log with answers that are not matched to their requests. One is allowed beside matched ones.
-    pub(crate) fn check_answers(&self, judge: &Judge) -> Result<(), ReadError> {
-        if let Some((line, _)) = judge.verdicts.first(Gap::UnlinkedAnswer)
-            && self.unmatched_answers > u64::from(judge.has_delivered_answer)
-        {
-            let problem = "this seems to be an answer, but the judge cannot match it to a request; give each \
-                 answer the \"id\" of its request as \"reply_to\", beside \"body\", send it back to that request's \
-                 \"src\", and write a \"deliver\" line before a receiver handles a request. If this is a request, \
-                 leave out \"success\" and \"vote_granted\", or write null for them";
-            return Err(ReadError::at(line, problem));
-        }
-        Ok(())
     }
 
     /// Refuses a log in which a gap, or the lack of answers, keeps the rules from judging the votes or the entries.
@@ -111,6 +95,6 @@ fn gap_over_entries(judge: &Judge) -> Option<(Gap, u64, &str)> {
 fn too_little_of(subject: &str, gap: Gap, line: u64, name: &str) -> ReadError {
     let reason = gap.sentence(line, name);
     let problem = format!("the judge cannot check enough of the {subject} to give a result. {reason}");
-    let needs_mapping = !matches!(gap, Gap::NoAnswerArrives | Gap::OwnNumbering | Gap::UnlistedServer);
+    let needs_mapping = !matches!(gap, Gap::NoAnswerArrives | Gap::OwnNumbering);
     ReadError { line, problem, needs_mapping }
 }

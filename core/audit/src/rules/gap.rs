@@ -19,6 +19,7 @@ pub(crate) enum Gap {
     UnlistedServer,
     UndeliveredRequest,
     UnlinkedAnswer,
+    MissingRestart,
     NoAnswerArrives,
     Guess,
     AssumedZero,
@@ -58,7 +59,8 @@ impl Gap {
             Gap::Ghost | Gap::Wipe => matches!(basis, Cluster | Indexes | Clients),
             Gap::UnknownOperation => basis == Clients,
             Gap::Guess => !matches!(basis, Cluster | Indexes | Clients),
-            Gap::NoLastLog
+            Gap::MissingRestart
+            | Gap::NoLastLog
             | Gap::NoCommitIndex
             | Gap::VagueVote
             | Gap::VoteIndexes
@@ -73,6 +75,31 @@ impl Gap {
     /// Returns whether this gap makes the proof of that finding unsound.
     pub(crate) fn hides_finding(self, finding: &Finding) -> bool {
         RULES.iter().any(|rule| rule.name == finding.rule && self.hides(rule.basis))
+    }
+
+    /// Returns whether this is a fault of the log that its writer can mend, and that switches a check off. A single
+    /// one may hide any bug, so a log without a finding is then refused. The gap's sentence names the remedy.
+    pub(super) fn is_fault_of_log(self) -> bool {
+        use Gap::*;
+        match self {
+            ClockRestart
+            | UnlistedServer
+            | UndeliveredRequest
+            | UnlinkedAnswer
+            | MissingRestart
+            | Lenient(Leniency::UnlinkedClientAnswer)
+            | JoinedLines => true,
+            // A true log may have these: it declares an earlier start, or has one server. `coverage` and `skipped`
+            // refuse the others.
+            LateStart | NoAnswerArrives => false,
+            // The program speaks in its own way. `coverage` and `skipped` weigh how much that hides.
+            Guess | AssumedZero | PossibleEntry | VagueVote | HiddenLog | MisnumberedEntry | OwnNumbering
+            | VoteIndexes | UnknownMessage | UnknownOperation | Lenient(_) => false,
+            // The run was like that, or the program is unfinished. A better log would show the same.
+            Membership | NoLastLog | NoCommitIndex | Contradiction | Ghost | Wipe | Undecided | CutLine => {
+                false
+            }
+        }
     }
 
     /// Returns whether the gap may have existed before a line showed it, so that earlier findings are in doubt.
@@ -99,7 +126,7 @@ impl Gap {
             ),
             Gap::UnlistedServer => format!(
                 "Logs and commits from line {line} on, and the messages of \"{name}\": it is not among the \"nodes\" of \
-                 the first line. List every server there."
+                 the first line. List every server there, with the name that it has in \"src\" and \"dest\"."
             ),
             Gap::AssumedZero => format!(
                 "Logs and commits: \"{name}\" in line {line} may be a field of the paper that no message seems to \
@@ -122,8 +149,14 @@ impl Gap {
                  line before a receiver handles a message."
             ),
             Gap::UnlinkedAnswer => format!(
-                "Majorities, and answers such as \"{name}\" in line {line}: it has no \"reply_to\" that names a \
-                 request which this server got."
+                "Majorities, and the answer in line {line}: the judge cannot match it to a request. Give each answer \
+                 the \"id\" of its request as \"reply_to\", beside \"body\", send it back to that request's \"src\", \
+                 and write a \"deliver\" line before a receiver handles a request. If this is a request, leave out \
+                 \"success\" and \"vote_granted\", or write null for them."
+            ),
+            Gap::MissingRestart => format!(
+                "What {name} does while it counts as crashed: in line {line}, it answers a request that arrived after \
+                 its crash. Write a \"restart\" line before it runs again, or \"ghost\":true if its old code answers."
             ),
             Gap::NoAnswerArrives => {
                 "Majorities: no answer of one server reaches another in this log. Log each answer, and \

@@ -89,7 +89,8 @@ impl Leniency {
                  answers: \"read_ok\" with \"value\", \"write_ok\", \"cas_ok\", and \"error\" with \"code\"."
             ),
             Leniency::UnlinkedClientAnswer => format!(
-                "Some answers to clients: \"{name}\" in line {line} has no \"reply_to\" that names a client's request."
+                "Some answers to clients: \"{name}\" in line {line} has no \"reply_to\" that names a client's request. \
+                 Give it one, or leave it out of the log if it is no answer."
             ),
         }
     }

@@ -233,6 +233,14 @@ impl Judge {
             self.verdicts.gap(Gap::UndeliveredRequest, at.line, "");
         }
         let process = self.processes.get(src).copied().unwrap_or_default();
+        if process.is_down
+            && !ghost
+            && let Some(delivered) = self.request_of(&route).and_then(|request| request.delivered)
+            && !process.has_crashed_since(delivered)
+        {
+            let name = self.verdicts.names[src].clone();
+            self.verdicts.gap(Gap::MissingRestart, at.line, &name);
+        }
         let arrival = self.request_of(&route).and_then(|request| request.arrival.as_deref().copied());
         let is_from_before_crash = arrival.is_some_and(|arrival| process.has_crashed_since(arrival.at));
         let sent = Envelope {

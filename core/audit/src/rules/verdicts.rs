@@ -212,6 +212,13 @@ impl Verdicts {
         self.gaps.get(&gap)?.first().map(|(line, name)| (*line, name.as_str()))
     }
 
+    /// Returns the line and the sentence of the earliest [fault of the log](Gap::is_fault_of_log).
+    pub(crate) fn first_fault(&self) -> Option<(u64, String)> {
+        let faults = self.gaps.keys().filter(|gap| gap.is_fault_of_log());
+        let ((line, name), gap) = faults.filter_map(|gap| Some((self.first(*gap)?, gap))).min()?;
+        Some((line, gap.sentence(line, name)))
+    }
+
     pub(super) fn gaps(&self) -> Vec<String> {
         let mut sentences = Vec::new();
         for (gap, places) in &self.gaps {

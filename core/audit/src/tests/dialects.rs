@@ -151,8 +151,13 @@ fn answers_without_their_requests_leave_majorities_unjudged() {
     script.send_and_deliver("a", "b", vote(1, (0, 0)));
     script.send_and_deliver("b", "a", granted(1, true));
     script.ask("a", "b", append(1, (0, 0), &[], 0), success(1, true));
-    script.is_unchecked("reply_to");
-    assert!(!script.report().unchecked.concat().contains("do not have"), "the paper has this message");
+    script.is_refused("reply_to");
+    script.send("c", "b", append(1, (0, 0), &[], 0));
+    let unchecked = script.report().unchecked.concat();
+    assert!(
+        unchecked.contains("reply_to") && !unchecked.contains("do not have"),
+        "the paper has this message"
+    );
 }
 
 #[test]

@@ -11,7 +11,7 @@ use mini_raft_sim::scenario_runner::play;
 use mini_raft_sim::swarm::{random_scenario, random_scenario_without};
 use mini_raft_sweep::short_or_full;
 
-use super::audit;
+use super::{audit, audit_with};
 use crate::MessageWriter;
 
 /// Moves sends later and deliveries earlier, as a recorder may see them. Nothing passes a crash or a restart, and no
@@ -56,11 +56,13 @@ fn raises_no_alarm(scenario: &Scenario) {
     let timed_late = with_times_of(&log, &shuffled);
     for (how, log) in [("as it ran", &log), ("shuffled", &shuffled), ("shuffled and timed late", &timed_late)]
     {
-        let report = audit(log);
+        let report = match audit_with(log.as_bytes(), "{}") {
+            // Early in a run, times that are this far out of order can look like a new start. Only a log without a
+            // finding is refused.
+            Err(error) if *log == shuffled && error.problem.contains("starts again") => continue,
+            report => report.unwrap_or_else(|error| panic!("{}, {how}: {error}", scenario.name)),
+        };
         assert_eq!(report.findings, [], "{}, {how}", scenario.name);
-        // Early in a run, times that are this far out of order can look like a new start.
-        let sees_restart = report.unchecked.concat().contains("starts again");
-        assert!(!sees_restart || *log == shuffled, "{}, {how}", scenario.name);
         // These would mean that the judge has stopped looking.
         for reason in ["reply_to", "contradict", "may bring", "could mark", "after its crash", "differently"]
         {

@@ -1,4 +1,4 @@
-//! A log without a finding is refused if its votes or its entries were not really judged.
+//! A log without a finding is refused if it has a fault, or if its votes or its entries were not really judged.
 
 use serde_json::{Value, json};
 
@@ -12,7 +12,7 @@ type Exchange = fn(&mut Script, Value, Value);
 /// Ways to record an answer that cannot be matched to its request, each with the advice that it needs.
 const UNMATCHED: [(Exchange, &str); 4] = [
     (without_reply_to, "as \"reply_to\""),
-    (delivered_late, "write a \"deliver\" line"),
+    (delivered_late, "a \"deliver\" line before"),
     (with_one_struct, "leave out \"success\" and \"vote_granted\""),
     (with_unknown_answer, "as \"reply_to\""),
 ];
@@ -64,7 +64,7 @@ fn unmatched_answers_of_either_kind_are_refused() {
 }
 
 #[test]
-fn one_unmatched_answer_is_only_listed_and_matched_ones_excuse_no_second() {
+fn matched_answers_excuse_no_unmatched_one() {
     for unmatched in [without_reply_to, delivered_late] {
         for (request, answer) in
             [(vote(2, (0, 0)), granted(2, true)), (append(2, (0, 0), &[2], 0), success(2, true))]
@@ -74,12 +74,73 @@ fn one_unmatched_answer_is_only_listed_and_matched_ones_excuse_no_second() {
                 linked(&mut script, with(vote(3, (1, 2)), "type", json!("pre_vote")), granted(2, false));
                 linked(&mut script, append(2, (0, 0), &[], 0), success(2, true));
             }
-            unmatched(&mut script, request.clone(), answer.clone());
-            script.is_unchecked("reply_to");
             unmatched(&mut script, request, answer);
-            script.is_refused("reply_to");
+            script.is_refused("a \"deliver\" line before");
         }
     }
+}
+
+#[test]
+fn one_fault_of_the_log_is_refused_with_its_line_and_remedy_unless_there_is_a_finding() {
+    /// Writes a fault, and returns its line.
+    type Fault = fn(&mut Script) -> usize;
+    let faults: [(Fault, &str); 4] = [
+        (
+            |script| {
+                delivered_late(script, append(2, (0, 0), &[], 0), success(2, true));
+                script.lines.len() - 2
+            },
+            "Write a \"deliver\" line",
+        ),
+        (|script| script.send("a", "d", append(2, (0, 0), &[], 0)), "List every server"),
+        (
+            |script| {
+                script.event("crash", "b");
+                script.ask("a", "b", append(2, (0, 0), &[], 0), success(2, true))
+            },
+            "Write a \"restart\" line",
+        ),
+        (
+            |script| {
+                script.send_and_deliver("client", "a", json!({"type": "read", "key": 1}));
+                script.send_and_deliver("a", "client", json!({"type": "read_ok", "value": 7}))
+            },
+            "Give it one",
+        ),
+    ];
+    for (fault, remedy) in faults {
+        let mut script = run(linked, linked);
+        let line = fault(&mut script);
+        let error = audit_with(script.text().as_bytes(), "{}").expect_err(remedy);
+        assert!(
+            error.line == line as u64 && error.problem.contains(remedy) && !error.needs_mapping,
+            "{error}"
+        );
+
+        let mut script = run(linked, linked);
+        let line = script.send("c", "b", append(2, (0, 0), &[], 0));
+        fault(&mut script);
+        assert_eq!(script.report().findings[0].line, line as u64);
+        assert!(script.report().unchecked.concat().contains(remedy), "{remedy}");
+    }
+}
+
+#[test]
+fn events_that_share_the_last_line_are_refused() {
+    let drop = r#"{"t_us":900000,"ev":"drop","id":2}"#;
+    let log = Script::replicated().text() + drop + drop;
+    assert!(audit_with(log.as_bytes(), "{}").is_err_and(|error| error.problem.contains("line break")));
+}
+
+#[test]
+fn a_crashed_server_may_answer_as_a_ghost_or_what_it_got_before() {
+    let mut script = Script::replicated();
+    let earlier = script.send_and_deliver("a", "b", append(1, (2, 1), &[], 0));
+    script.event("crash", "b");
+    script.answer(earlier, success(1, true));
+    let line = script.ask("a", "b", append(1, (2, 1), &[], 0), success(1, true));
+    script.lines[line - 1]["ghost"] = json!(true);
+    script.is_unchecked("sent after its crash");
 }
 
 #[test]

@@ -111,7 +111,7 @@ fn a_server_may_have_the_entries_of_a_request_whose_delivery_is_not_logged() {
     let request = script.send("a", "b", append(1, (0, 0), &[1], 0));
     script.answer(request, success(1, true));
     script.send("b", "c", vote(2, (1, 1)));
-    script.is_unchecked("a request that has not arrived");
+    script.is_refused("a request that has not arrived");
 }
 
 #[test]
@@ -267,7 +267,7 @@ fn nothing_is_judged_after_the_clock_has_started_again() {
     let mut script = Script::replicated();
     let line = script.elect("c", "b", 1, (0, 0));
     for by_us in [750_000, 450_000] {
-        set_back(&script, 10..=13, by_us).is_unchecked("All rules from line 10 on");
+        set_back(&script, 10..=13, by_us).is_refused("All rules from line 10 on");
     }
     // A single old time is not a new start.
     set_back(&script, 11..=11, 900_000).breaks("one-vote-per-term", line);
@@ -278,7 +278,7 @@ fn a_clock_may_be_corrected_during_a_run() {
     let mut script = Script::replicated();
     let line = script.elect("c", "b", 2, (0, 0));
     set_back(&script, 10..=13, 450_000).breaks("log-up-to-date", line);
-    set_back(&script, 10..=13, 750_000).is_unchecked("All rules from line 10 on");
+    set_back(&script, 10..=13, 750_000).is_refused("All rules from line 10 on");
 }
 
 #[test]
@@ -323,7 +323,7 @@ fn lines_and_names_that_hide_all_of_raft_are_refused() {
     assert_needs_change(&format!("{header}\n{}", events.replace('\n', "")), "line break");
     assert_needs_change(
         &format!("{header}\n{}", events.replace("\"b\"", "\"b:80\"")),
-        "\"b:80\" is not among",
+        "\"b:80\": it is not among",
     );
 }
 

@@ -23,18 +23,20 @@ fn append_ok_may_answer_append_entries() {
     unlinked.send_and_deliver("a", "b", request);
     unlinked.send_and_deliver("b", "a", answer);
     unlinked.send("a", "b", append(1, (2, 1), &[], 2));
-    unlinked.is_unchecked("reply_to");
+    unlinked.is_refused("reply_to");
 }
 
 #[test]
 fn a_vote_may_arrive_in_a_message_that_names_no_request() {
-    for vote_given in [json!({"vote_granted": true}), json!({"type": "endorse", "term": 1})] {
+    let elected_by = |vote_given: Value| {
         let mut script = Script::new();
         script.send_and_deliver("a", "b", vote(1, (0, 0)));
         script.send_and_deliver("b", "a", vote_given);
         script.ask("a", "b", append(1, (0, 0), &[], 0), success(1, true));
-        script.is_clean();
-    }
+        script
+    };
+    elected_by(json!({"type": "endorse", "term": 1})).is_clean();
+    elected_by(json!({"vote_granted": true})).is_refused("reply_to");
 }
 
 #[test]

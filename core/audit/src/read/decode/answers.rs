@@ -36,7 +36,7 @@ impl<'a> Decoder<'a, '_> {
         if is_of_raft {
             // The paper has this message; only its request is unknown.
             self.decoded.gaps.retain(|(gap, _)| !matches!(gap, Gap::UnknownMessage | Gap::Lenient(_)));
-            self.note_gap(Gap::UnlinkedAnswer, self.type_name);
+            self.note_gap(Gap::UnlinkedAnswer, "");
         }
         message
     }
