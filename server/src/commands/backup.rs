@@ -122,7 +122,7 @@ async fn fetch(client: &mut ClusterClient, output: &mut OutputFile) -> anyhow::R
         bar.set_length(total);
         bar.set_position(done);
     };
-    let head = client.backup(output, show).await.map_err(|failure| match failure {
+    let head = client.backup(output, show, |_, _| {}).await.map_err(|failure| match failure {
         // The exit status depends on this type.
         BackupFailure::Call(failure) => anyhow::Error::from(failure),
         BackupFailure::Write(error) => error.into(),

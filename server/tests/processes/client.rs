@@ -392,7 +392,8 @@ async fn only_the_first_of_many_hanging_nodes_gets_the_request() {
 async fn a_backup_waits_for_the_identity_or_fails() {
     let (node, of_node) = fake(vec![ok(r#"{"items":[],"next_cursor":null}"#)]).await;
     let mut bytes = Vec::new();
-    let failure = client(&[&node], 2_000).backup(&mut bytes, |_, _| {}).await.expect_err("no status");
+    let failure =
+        client(&[&node], 2_000).backup(&mut bytes, |_, _| {}, |_, _| {}).await.expect_err("no status");
     assert!(failure.to_string().contains("cannot learn the cluster's identity"), "{failure}");
     assert!(bytes.is_empty() && of_node.signs_of_life() > 1);
 }

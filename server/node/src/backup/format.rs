@@ -195,8 +195,12 @@ impl Converter {
         Converter { identity, decoder: Decoder::default(), hash: Sha256::new() }
     }
 
-    /// Reads the next bytes, and returns the records that they complete.
-    pub(crate) fn push(&mut self, bytes: &[u8]) -> Result<Vec<u8>, BadBackup> {
+    /// Reads the next bytes, and returns the records that they complete. `each_key` sees their keys and values.
+    pub(crate) fn push(
+        &mut self,
+        bytes: &[u8],
+        mut each_key: impl FnMut(&str, &[u8]),
+    ) -> Result<Vec<u8>, BadBackup> {
         let mut part = Vec::new();
         self.decoder.push(bytes, |record| {
             match record {
@@ -204,7 +208,10 @@ impl Converter {
                     part.extend_from_slice(FIRST_LINE_2);
                     append(&mut part, &(head, &self.identity));
                 }
-                Record::Key(key) => append(&mut part, &key),
+                Record::Key(key) => {
+                    each_key(key.key, key.value);
+                    append(&mut part, &key);
+                }
                 Record::Request(request) => append(&mut part, &request),
             }
             true

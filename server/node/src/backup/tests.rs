@@ -80,7 +80,7 @@ fn a_backup_of_format_2_has_the_same_store_and_the_identity() {
         let mut converter = Converter::new(Some(IDENTITY.to_owned()));
         let mut converted = Vec::new();
         for piece in BACKUP_1.chunks(size) {
-            converted.extend(converter.push(piece).expect("a backup"));
+            converted.extend(converter.push(piece, |_, _| {}).expect("a backup"));
         }
         let (head, checksum) = converter.finish().expect("a backup");
         converted.extend(checksum);

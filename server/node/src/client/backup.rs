@@ -34,7 +34,8 @@ pub enum BackupFailure {
 
 impl ClusterClient {
     /// Writes a backup to `out`. It has every write that was acknowledged before this call. `progress` gets the number
-    /// of keys that have come, and the total. The client's timeout limits each wait, not the whole backup.
+    /// of keys that have come, and the total. `each_key` gets every key with its value, in order. The client's timeout
+    /// limits each wait, not the whole backup.
     ///
     /// # Errors
     /// What was written to `out` is then no backup.
@@ -42,6 +43,7 @@ impl ClusterClient {
         &mut self,
         out: &mut impl Write,
         mut progress: impl FnMut(u64, u64),
+        mut each_key: impl FnMut(&str, &[u8]),
     ) -> Result<BackupHead, BackupFailure> {
         let (node, mut body) = self.begin_backup().await?;
         let broken = |why: String| CallFailure::Unavailable(format!("the backup from {node} failed: {why}"));
@@ -60,7 +62,7 @@ impl ClusterClient {
             let frame =
                 frame.map_err(|error| broken(format!("the connection broke: {}", innermost(&error))))?;
             let Ok(bytes) = frame.into_data() else { continue };
-            out.write_all(&converter.push(&bytes).map_err(|bad| broken(bad.to_string()))?)?;
+            out.write_all(&converter.push(&bytes, &mut each_key).map_err(|bad| broken(bad.to_string()))?)?;
             if let Some((done, total)) = converter.progress() {
                 progress(done, total);
             }

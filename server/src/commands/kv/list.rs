@@ -4,8 +4,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::Context;
-use mini_raft_node::client::ClusterClient;
+use data_encoding::BASE64;
 use mini_raft_node::client::kv::{KeyItem, RequestedConsistency, Served};
+use mini_raft_node::client::{BackupFailure, ClusterClient};
 use serde_json::{Map, Value, json};
 
 use super::{ConsistencyArg, check_length, insert_value, stale};
@@ -22,12 +23,12 @@ const PAGE_ITEMS_MAX: u64 = 1_000;
 /// In text format, each line has a key, a tab and the value. Control characters are shown as \u{..}. A value that is
 /// not text is shown in base64, after "base64:".
 ///
-/// The command reads more than 1,000 keys in several steps. If others write meanwhile, the list may contain some of
-/// their writes and miss earlier ones.
+/// The list shows the keys of one moment. If others write while the command reads a long list, it takes the keys from
+/// a backup of the whole store. In JSON, a key that has changed again since that moment then has the mod_index 0.
 ///
-/// With --consistency stale, the command prefers a member that has a leader, unless --url names only one node. It fails
-/// if the node has applied nothing. It warns if the node has been removed, has no leader, or has not caught up since its
-/// start.
+/// With --consistency stale, a long list may mix several moments. The command prefers a member that has a leader,
+/// unless --url names only one node. It fails if the node has applied nothing. It warns if the node has been removed,
+/// has no leader, or has not caught up since its start.
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
 Examples:
@@ -90,6 +91,11 @@ async fn read(
     loop {
         let left = limit - items.len() as u64;
         let page = client.list_with(prefix, left.min(PAGE_ITEMS_MAX), cursor.as_deref(), consistency).await?;
+        if consistency != RequestedConsistency::Stale
+            && oldest.as_ref().is_some_and(|earlier| earlier.index != page.served.index)
+        {
+            return read_from_backup(client, prefix, limit).await;
+        }
         items.extend(page.items);
         cursor = page.next_cursor;
         // A page without an index counts as the furthest behind.
@@ -102,6 +108,41 @@ async fn read(
             return Ok(items);
         }
         oldest = Some(served);
+    }
+}
+
+/// Reads the keys of one moment, however much is written meanwhile.
+async fn read_from_backup(
+    client: &mut ClusterClient,
+    prefix: &str,
+    limit: u64,
+) -> anyhow::Result<Vec<KeyItem>> {
+    let mut items = Vec::new();
+    let keep = |key: &str, value: &[u8]| {
+        if key.starts_with(prefix) && (items.len() as u64) < limit {
+            let value_base64 = Some(BASE64.encode(value));
+            items.push(KeyItem { key: key.to_owned(), value: None, value_base64, mod_index: 0 });
+        }
+    };
+    let head =
+        client.backup(&mut std::io::sink(), |_, _| {}, keep).await.map_err(|failure| match failure {
+            // The exit status depends on this type.
+            BackupFailure::Call(failure) => anyhow::Error::from(failure),
+            BackupFailure::Write(error) => error.into(),
+        })?;
+    // A backup has no mod_index, but later pages have it for each key that has not changed since.
+    let mut cursor = None;
+    loop {
+        let page = client.list(prefix, PAGE_ITEMS_MAX, cursor.as_deref()).await?;
+        for later in page.items.iter().filter(|later| later.mod_index <= head.index) {
+            if let Ok(at) = items.binary_search_by(|item| item.key.cmp(&later.key)) {
+                items[at].mod_index = later.mod_index;
+            }
+        }
+        cursor = page.next_cursor;
+        if cursor.is_none() || page.items.last().map(|item| &item.key) >= items.last().map(|item| &item.key) {
+            return Ok(items);
+        }
     }
 }
 
@@ -126,7 +167,7 @@ fn as_text(items: &[KeyItem]) -> anyhow::Result<String> {
     for item in items {
         let value = match String::from_utf8(bytes_of(item)?) {
             Ok(value) => escape(&value),
-            Err(error) => format!("base64:{}", data_encoding::BASE64.encode(error.as_bytes())),
+            Err(error) => format!("base64:{}", BASE64.encode(error.as_bytes())),
         };
         text.push_str(&format!("{}\t{value}\n", escape(&item.key)));
     }

@@ -1,8 +1,9 @@
 //! Copies keys with `mini-raft list` and `mini-raft restore`.
 
 use std::fs::{self, File};
+use std::thread;
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::fake_nodes::{fake, ok, problem};
 use crate::fixture::{BlockOn, Launch, Scratch, TestCluster, code, mini_raft, stderr, until};
@@ -55,5 +56,38 @@ fn a_refusal_is_certain_for_a_single_key_and_never_blames_the_line() {
         let output = mini_raft(&["restore", file.path(), "--url", url.as_str()]).run();
         assert_eq!(code(&output), expected, "{}", stderr(&output));
         assert!(!stderr(&output).contains("--timeout"), "{}", stderr(&output));
+    }
+}
+
+#[test]
+fn a_list_of_several_pages_shows_one_moment_while_others_write() {
+    let test = TestCluster::start(1, &[]);
+    // A page is limited in bytes too, so a few large values make several.
+    for number in 0..6 {
+        test.put(&format!("k/m{number}"), &"v".repeat(1_000_000));
+    }
+    for key in ["j", "k/a", "k/z", "k/zz", "l"] {
+        test.put(key, "0");
+    }
+    let before = test.json(&["list", "k/"]);
+    assert!(test.client().list("k/", 8, None).block_on().expect("a page").items.len() < 8);
+    let mut round = 0;
+    for _ in 0..3 {
+        let mut command = test.command(&["list", "k/", "--limit", "8", "--format", "json"]);
+        let listing = thread::spawn(move || command.run());
+        // Each value is first in `k/a`, so `k/z` is never ahead.
+        while !listing.is_finished() {
+            round += 1;
+            test.put("k/a", &round.to_string());
+            test.put("k/z", &round.to_string());
+        }
+        let output = listing.join().expect("it ends");
+        let list: Vec<Value> =
+            serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{}", stderr(&output)));
+        let [a, unchanged @ .., z] = &list[..] else { panic!("too few keys") };
+        assert!(unchanged == &before.as_array().expect("keys")[1..7], "each has its value and its mod_index");
+        let number = |item: &Value| item["value"].as_str().and_then(|text| text.parse::<u64>().ok());
+        let lead = number(a).zip(number(z)).and_then(|(a, z)| a.checked_sub(z));
+        assert!(z["key"] == "k/z" && matches!(lead, Some(0 | 1)), "{a} {z}");
     }
 }

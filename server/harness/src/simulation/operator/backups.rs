@@ -114,7 +114,7 @@ impl BackupTaker {
                 self.console.order(|cluster| cluster.reset_clients());
             }
         };
-        let answer = self.client.backup(&mut bytes, on_progress).await;
+        let answer = self.client.backup(&mut bytes, on_progress, |_, _| {}).await;
         match answer {
             Ok(_) => {}
             // The connection may have broken after the checksum.

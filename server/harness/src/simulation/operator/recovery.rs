@@ -56,7 +56,7 @@ impl Operator {
     async fn last_backup(&mut self) -> Result<Vec<u8>> {
         let mut bytes = Vec::new();
         let asked_after = self.reference.lock().last_index();
-        while let Err(why) = self.client().backup(&mut bytes, |_, _| {}).await {
+        while let Err(why) = self.client().backup(&mut bytes, |_, _| {}, |_, _| {}).await {
             bytes.clear();
             self.wait(&format!("there is no backup: {why}")).await?;
         }
