@@ -86,8 +86,8 @@ pub fn run() -> ExitCode {
     let program = help::with_groups(Cli::command());
     error_output::record_env_flags(&program);
     let matches = program.try_get_matches();
-    let cli = match matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
-        Ok(cli) => cli,
+    let (cli, matches) = match matches.and_then(|matches| Ok((Cli::from_arg_matches(&matches)?, matches))) {
+        Ok(parsed) => parsed,
         Err(error) => {
             return error_output::print_usage_error(&Cli::command(), &audit::with_tip(error)).into();
         }
@@ -98,7 +98,9 @@ pub fn run() -> ExitCode {
     }
     let result = match cli.command {
         Subcommands::Lab(args) => lab::run(&args),
-        Subcommands::Start(args) => start::start(&args),
+        Subcommands::Start(args) => {
+            start::start(&args, matches.subcommand_matches("start").expect("it was parsed"))
+        }
         Subcommands::Stop(args) => start::stop(&args),
         Subcommands::Status(args) => status::run(&args),
         Subcommands::Watch(args) => watch::run(&args),

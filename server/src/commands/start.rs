@@ -5,11 +5,15 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use clap::ArgMatches;
+use clap::parser::ValueSource;
 use mini_raft_cli::duration;
 use mini_raft_cli::shell::shell_word;
+use mini_raft_harness::cluster::manifest::Manifest;
 use mini_raft_harness::cluster::{
     ClusterShape, LocalCluster, Started, Stopped, TOKEN_FLAG, ca_file, token_flag, validate_flags,
 };
+use mini_raft_node::client::NodeUrl;
 use mini_raft_node::platform::os;
 use mini_raft_node::settings::secret_file;
 use mini_raft_node::storage::{Inspection, ProblemKind};
@@ -30,6 +34,8 @@ use crate::{FAILED, OutputFormat, runtime};
 /// without it, as long as the other nodes are a majority.
 ///
 /// The command needs some free disk space, to note the processes that it starts.
+///
+/// If MINI_RAFT_URL names another cluster, commands such as `set` would go there. So this command then needs --dir.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
@@ -85,6 +91,12 @@ pub(crate) struct StartArgs {
     flags: Vec<String>,
 }
 
+impl StartArgs {
+    fn shape(&self) -> ClusterShape {
+        ClusterShape { nodes: self.nodes, base_port: self.base_port, flags: self.flags.clone() }
+    }
+}
+
 /// Stop the processes of a cluster on this machine.
 ///
 /// The command asks each process to end (SIGTERM), and kills those that have not ended after the timeout. The data,
@@ -113,12 +125,37 @@ pub(crate) struct StopArgs {
     format: OutputFormat,
 }
 
-pub(crate) fn start(args: &StartArgs) -> anyhow::Result<ExitCode> {
+pub(crate) fn start(args: &StartArgs, matches: &ArgMatches) -> anyhow::Result<ExitCode> {
+    if matches.value_source("dir") != Some(ValueSource::CommandLine) {
+        refuse_url_of_another_cluster(args)?;
+    }
     validate_flags(&args.flags)?;
     if let Some(file) = &args.client_token_file {
         validate_flags(&[token_flag(file)])?;
     }
     or_failed(try_to_start(args))
+}
+
+/// Without `--dir`, the next commands obey `MINI_RAFT_URL`, while their user thinks of the started cluster.
+fn refuse_url_of_another_cluster(args: &StartArgs) -> anyhow::Result<()> {
+    let Some(urls) = std::env::var("MINI_RAFT_URL").ok().filter(|urls| !urls.is_empty()) else {
+        return Ok(());
+    };
+    let ports: Vec<u16> = match Manifest::load(&args.dir) {
+        Ok(found) => found.nodes.iter().filter(|node| !node.is_replaced()).map(|node| node.port).collect(),
+        Err(_) => args.shape().free_ports().unwrap_or_default(),
+    };
+    let is_own = |url: NodeUrl| {
+        let address = url.authority().replace("localhost:", "127.0.0.1:");
+        ports.iter().any(|&port| NodeUrl::local(port).authority() == address)
+    };
+    ensure!(
+        urls.split(',').all(|url| url.parse().is_ok_and(is_own)),
+        "MINI_RAFT_URL names another cluster, so commands such as `mini-raft set` would change that one. Unset the \
+         variable, or add `--dir {}` to this command and to the next ones",
+        shell_word(&args.dir)
+    );
+    Ok(())
 }
 
 pub(crate) fn stop(args: &StopArgs) -> anyhow::Result<ExitCode> {
@@ -152,8 +189,7 @@ fn try_to_start(args: &StartArgs) -> anyhow::Result<()> {
          directory on another drive, as in `mini-raft start --dir ~/.mini-raft`",
         args.dir.display()
     );
-    let shape = ClusterShape { nodes: args.nodes, base_port: args.base_port, flags: args.flags.clone() };
-    let mut cluster = LocalCluster::open_or_create(&args.dir, &shape, &this_program()?)?;
+    let mut cluster = LocalCluster::open_or_create(&args.dir, &args.shape(), &this_program()?)?;
     if let Some(tls) = args.tls {
         cluster.set_tls(tls)?;
     }

@@ -317,7 +317,7 @@ impl LocalCluster {
 
 impl ClusterShape {
     /// Returns the ports of a new cluster. Fails if another program uses one of them.
-    pub(super) fn free_ports(&self) -> anyhow::Result<Vec<u16>> {
+    pub fn free_ports(&self) -> anyhow::Result<Vec<u16>> {
         let ports = self.ports()?;
         for (number, &port) in ports.iter().enumerate() {
             port_must_be_free(&format!("node-{number}"), port, "choose another --base-port")?;

@@ -552,3 +552,26 @@ fn node_says_that_it_outlives_its_terminal() {
     let test = TestCluster::new(0);
     assert!(test.done(&["node", "--help"]).contains("closing its terminal does not end"));
 }
+
+#[test]
+fn start_refuses_if_the_next_commands_would_go_to_another_cluster() {
+    let (test, other) = (TestCluster::new(1), TestCluster::new(1));
+    let (own, other) = (test.url("node-0").to_string(), other.url("node-0").to_string());
+    let start = |urls: &str, args: &[&str]| {
+        test.start_command(args).env("MINI_RAFT_URL", urls).env("MINI_RAFT_DIR", test.dir()).run()
+    };
+    for exists in [false, true] {
+        for urls in [&other, &format!("{own},{other}")] {
+            let refused = start(urls, &[]);
+            assert!(
+                refused.status.code() == Some(2) && stderr(&refused).contains("MINI_RAFT_URL"),
+                "{refused:?}"
+            );
+            assert_eq!(test.dir().exists(), exists);
+        }
+        let started = start(&own, &[]);
+        assert!(started.status.success(), "{started:?}");
+    }
+    assert!(start(&own.replace("127.0.0.1", "localhost"), &[]).status.success());
+    assert!(start(&other, &["--dir", ".mini-raft"]).status.success());
+}
