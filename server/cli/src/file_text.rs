@@ -30,9 +30,18 @@ pub fn from_json<T: DeserializeOwned>(text: &str) -> anyhow::Result<T> {
         let (read, rest) = line.split_at(line.floor_char_boundary(error.column().saturating_sub(1)));
         match false_space(rest) {
             Some(cause) => anyhow!("line {}, column {}: {cause}", error.line(), read.chars().count() + 1),
-            None => error.into(),
+            None => anyhow!(without_middle(error.to_string())),
         }
     })
+}
+
+/// An error of serde quotes a wrong value in full, however long it is. Its end says what was expected, and where.
+fn without_middle(mut error: String) -> String {
+    let middle = error.floor_char_boundary(64)..error.floor_char_boundary(error.len().saturating_sub(128));
+    if !middle.is_empty() {
+        error.replace_range(middle, "…");
+    }
+    error
 }
 
 /// Names the first character of this text that only looks like a space.

@@ -1,11 +1,12 @@
 //! `mini-raft restore`: writes the keys that `mini-raft list` has printed.
 
 use std::collections::BTreeMap;
-use std::fs;
+use std::fs::File;
 use std::io::{IsTerminal, Read, stdin};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Mutex;
+use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
@@ -14,6 +15,8 @@ use mini_raft_cli::file_text::{decode, from_json};
 use mini_raft_node::backup::is_backup;
 use mini_raft_node::client::kv::{KeyItem, WriteCondition};
 use mini_raft_node::client::{CallFailure, ClusterClient};
+use mini_raft_node::store::REQUEST_KEPT_MS;
+use mini_raft_sim::text::excerpt;
 use serde::Deserialize;
 use serde_json::json;
 use tokio::sync::Semaphore;
@@ -29,12 +32,22 @@ const WRITERS: usize = 16;
 /// Maximum size of the values that are on their way at the same time. They share one line, and each must arrive within
 /// the timeout. With this limit, a line on which `set` can write the largest value is enough.
 const BYTES_UNDER_WAY_MAX: usize = VALUE_BYTES_MAX as usize;
+/// Maximum size of the input, all of which is kept in memory.
+const INPUT_BYTES_MAX: u64 = 1 << 30;
+/// How much longer than the timeout a write may take. A long list uses up the cluster's room for idempotency keys, and
+/// must wait until the oldest expire, which a change of leader delays. Without such a key, a late copy of a write could
+/// undo what a client writes after this command.
+const ROOM_WAIT: Duration = Duration::from_millis(2 * REQUEST_KEPT_MS);
 
 /// Write the keys that `mini-raft list --format json` has printed.
 ///
 /// Existing keys get the values in the file. Keys that are not in the file stay as they are. If the file lists
 /// a key twice, the last value counts. The command writes nothing unless it can read the whole file, and it is safe to
 /// run it twice. To save a whole cluster and bring it back, use `mini-raft backup` and `mini-raft recover`.
+///
+/// The file may have up to 1 GiB. A cluster remembers each write for a minute, so the command pauses when the room for
+/// that is used up, and other clients' writes with an idempotency key must wait too. Once the cluster has answered,
+/// each write may therefore take two minutes more than --timeout.
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
 Examples:
@@ -76,15 +89,15 @@ struct SavedItem {
 
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let name = args.file.display();
-    let mut bytes = Vec::new();
-    if args.file.as_os_str() == "-" {
+    let bytes = if args.file.as_os_str() == "-" {
         if stdin().is_terminal() {
             pipe::to_stderr("type the keys as JSON, or name their file; Ctrl-D ends them\n")?;
         }
-        stdin().lock().read_to_end(&mut bytes).context("cannot read standard input")?;
+        read_input(stdin().lock(), 0).context("cannot read standard input")?
     } else {
-        bytes = fs::read(&args.file).with_context(|| format!("cannot read {name}"))?;
-    }
+        let read = || read_input(File::open(&args.file)?, args.file.metadata()?.len());
+        read().with_context(|| format!("cannot read {name}"))?
+    };
     ensure!(
         !is_backup(&bytes),
         "{name} is a file of `mini-raft backup`, nothing was written: `mini-raft recover` makes a new cluster from it"
@@ -103,6 +116,18 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// Reads all of the input, unless it is too large. `known_bytes` is its size, or 0 for a stream.
+fn read_input(input: impl Read, known_bytes: u64) -> anyhow::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    ensure!(
+        known_bytes <= INPUT_BYTES_MAX
+            && input.take(INPUT_BYTES_MAX + 1).read_to_end(&mut bytes)? as u64 <= INPUT_BYTES_MAX,
+        "it is larger than {} GiB, nothing was written: list and restore one prefix at a time",
+        INPUT_BYTES_MAX >> 30
+    );
+    Ok(bytes)
+}
+
 /// Reads keys and values from the output of `mini-raft list`, or from an answer of `GET /v1/kv`. The last value of a
 /// key replaces the earlier ones here, because concurrent writes take effect in any order.
 fn pairs_in(text: &str) -> anyhow::Result<BTreeMap<String, Bytes>> {
@@ -119,10 +144,13 @@ fn pairs_in(text: &str) -> anyhow::Result<BTreeMap<String, Bytes>> {
 /// Returns the key and the value of an item, unless a cluster would refuse them.
 fn checked_pair(saved: SavedItem) -> anyhow::Result<(String, Bytes)> {
     let SavedItem { key, value, value_base64, mod_index } = saved;
-    ensure!(value.is_none() || value_base64.is_none(), "the key {key:?} has both value and value_base64");
+    check_length("key", &key)?;
     let item = KeyItem { key, value, value_base64, mod_index };
-    let key = &item.key;
-    check_length("key", key)?;
+    let key = excerpt(&item.key);
+    ensure!(
+        item.value.is_none() || item.value_base64.is_none(),
+        "the key {key:?} has both value and value_base64"
+    );
     let value = item.bytes().with_context(|| format!("the key {key:?} has no value"))?;
     ensure!(
         value.len() as u64 <= VALUE_BYTES_MAX,
@@ -145,10 +173,10 @@ async fn write(client: &mut ClusterClient, pairs: BTreeMap<String, Bytes>) -> an
     let next = || pairs.lock().expect("no writer panics").next();
     let room = Semaphore::new(BYTES_UNDER_WAY_MAX);
     let writers = (0..WRITERS).map(async |_| {
-        let mut client = client.clone();
+        let mut client = client.clone().with_timeout(client.timeout().saturating_add(ROOM_WAIT));
         while let Some((key, value)) = next() {
             let _room = room.acquire_many(value.len() as u32).await.expect("nobody closes it");
-            client.set(&key, value, &WriteCondition::Always).await.map_err(|why| (key, why))?;
+            client.set(&key, value, &WriteCondition::Always).await.map_err(|why| (excerpt(&key), why))?;
             bar.inc(1);
         }
         Ok(())
@@ -199,6 +227,23 @@ mod tests {
             r#"[{"key":"a","value_base64":"?","mod_index":3}]"#,
         ] {
             assert!(pairs_in(wrong).is_err(), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn an_error_quotes_only_the_beginning_of_a_long_text() {
+        for wrong in [
+            r#""LONG""#,
+            r#"["LONG"]"#,
+            r#"[{"LONG":1}]"#,
+            r#"[{"key":"a","value":"1","mod_index":"LONG"}]"#,
+            r#"[{"key":"LONG"}]"#,
+            r#"[{"key":"LONG","value":"1","value_base64":"Mg=="}]"#,
+        ] {
+            for long in ["x".repeat(1_000), "ä\\\"".repeat(100_000)] {
+                let refused = format!("{:#}", pairs_in(&wrong.replace("LONG", &long)).expect_err(wrong));
+                assert!(refused.chars().count() < 250, "{wrong}: {} bytes", refused.len());
+            }
         }
     }
 

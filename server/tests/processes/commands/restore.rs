@@ -5,8 +5,8 @@ use std::thread;
 
 use serde_json::{Value, json};
 
-use crate::fake_nodes::{fake, ok, problem};
-use crate::fixture::{BlockOn, Launch, Scratch, TestCluster, code, mini_raft, stderr, until};
+use crate::fake_nodes::{Act, fake, ok, problem};
+use crate::fixture::{BlockOn, Launch, Scratch, TestCluster, code, mini_raft, run_with_input, stderr, until};
 use crate::released::without_indexes;
 
 #[test]
@@ -28,6 +28,28 @@ fn what_list_has_printed_can_be_written_back() {
 
     let refused = test.command(&["restore", "binary"]).run();
     assert_eq!(refused.status.code(), Some(2), "{}", stderr(&refused));
+}
+
+/// The refusals last longer than the timeout, as they do while the cluster has no room for another idempotency key.
+#[test]
+fn a_write_waits_for_room_and_keeps_its_idempotency_key() {
+    let full = r#"{"code":"overloaded","outcome":"not_applied","retry_after_ms":1000}"#;
+    let mut acts = vec![ok(r#"{"items":[]}"#)];
+    acts.extend(vec![Act::Answer(429, Vec::new(), full.to_owned()); 6]);
+    acts.push(ok(""));
+    let (url, node) = fake(acts).block_on();
+    let output = run_with_input(&["restore", "--url", url.as_str()], r#"[{"key":"a","value":"1"}]"#);
+    assert_eq!(code(&output), 0, "{}", stderr(&output));
+    let writes = &node.asked()[1..];
+    assert!(writes.iter().all(|write| write.key.is_some() && write.key == writes[0].key), "{writes:?}");
+}
+
+#[test]
+fn a_file_that_is_too_large_is_refused() {
+    let file = Scratch::new("too-large.json");
+    File::create(file.path()).and_then(|file| file.set_len((1 << 30) + 1)).expect("a sparse file");
+    let output = mini_raft(&["restore", file.path()]).run();
+    assert!(code(&output) == 2 && stderr(&output).contains("larger than 1 GiB"), "{output:?}");
 }
 
 /// Together on a narrow line, none of them would arrive in time.
