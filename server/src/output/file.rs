@@ -4,7 +4,7 @@
 //! [`OutputFile::finish`] renames. Where nothing can be lost, as in a pipe or a new trace, it is written directly.
 //!
 //! After the rename, another hard link to the replaced file keeps the earlier content. In a write-protected
-//! folder, where no rename is possible, any file but a backup is overwritten in place.
+//! folder, where no rename is possible, any file but a backup or a recording is overwritten in place.
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Write};
@@ -27,10 +27,17 @@ pub(crate) enum Content {
     Report,
     /// Lines that somebody may follow while they are written.
     Trace,
-    /// A trace with the data of clients. Only this user may read a new one.
+    /// A trace with the data of clients.
     Recording,
-    /// It is always a new file, which only this user may read.
     Backup,
+}
+
+impl Content {
+    /// Whether it is always a new file, which only this user may read. The permissions of an earlier file would not do:
+    /// without its access control list, they may let its group read.
+    fn is_private(self) -> bool {
+        matches!(self, Content::Recording | Content::Backup)
+    }
 }
 
 /// Dropping it before [`finish`](Self::finish) leaves the earlier file as it was.
@@ -155,7 +162,7 @@ impl OutputFile {
                 let file = File::options().append(true).open(&self.path)?;
                 // A rename would not reach the reader of a pipe, a device or an open descriptor.
                 let is_stream = !earlier.is_file() || is_descriptor(&self.path);
-                if is_stream || (can_be_followed && earlier.len() == 0) {
+                if is_stream || (self.content == Content::Trace && earlier.len() == 0) {
                     self.sink = Sink::Direct(Box::new(file));
                     return Ok(());
                 }
@@ -200,7 +207,7 @@ impl OutputFile {
             failure.error.kind(),
             CrossesDevices | PermissionDenied | ReadOnlyFilesystem | ResourceBusy
         );
-        if !is_fixed || self.content == Content::Backup {
+        if !is_fixed || self.content.is_private() {
             return Err(failure.error);
         }
         let Err(error) = copy_into(&failure.file, &self.path) else { return Ok(()) };
@@ -239,10 +246,7 @@ impl Drop for OutputFile {
 }
 
 fn create_new(path: &Path, content: Content) -> io::Result<File> {
-    let mut options = match content {
-        Content::Report | Content::Trace => File::options(),
-        Content::Recording | Content::Backup => os::private_file(),
-    };
+    let mut options = if content.is_private() { os::private_file() } else { File::options() };
     options.write(true).create_new(true).open(path)
 }
 
@@ -250,7 +254,7 @@ fn create_draft(path: &Path, content: Content) -> io::Result<NamedTempFile> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(".mini-raft-draft-");
     let earlier = match fs::metadata(path) {
-        Ok(earlier) if content != Content::Backup => earlier,
+        Ok(earlier) if !content.is_private() => earlier,
         _ => return builder.make_in(folder_of(path), |draft| create_new(draft, content)),
     };
     match builder.tempfile_in(folder_of(path)) {

@@ -163,6 +163,18 @@ fn a_replaced_file_keeps_its_permissions_and_a_new_one_follows_the_umask() {
 }
 
 #[test]
+fn a_recording_is_private_whatever_file_it_replaces() {
+    let test = TestCluster::start(1, &[]);
+    let file = test.path("run.jsonl");
+    for earlier in ["earlier", ""] {
+        fs::write(&file, earlier).expect("a file");
+        fs::set_permissions(&file, fs::Permissions::from_mode(0o664)).expect("it is shared");
+        test.done(&["record", "--for", "1s", "--output", "run.jsonl"]);
+        assert_eq!(file.metadata().expect("a file").permissions().mode() & 0o777, 0o600, "{earlier:?}");
+    }
+}
+
+#[test]
 fn a_write_protected_backup_is_not_replaced() {
     let test = TestCluster::start(1, &[]);
     test.done(&["backup", "kv.backup"]);
