@@ -11,7 +11,7 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use mini_raft_cli::duration;
 use mini_raft_node::backup::{BackupHead, is_backup};
-use mini_raft_node::client::{BackupFailure, ClusterClient};
+use mini_raft_node::client::{BackupFailure, CallFailure, ClusterClient};
 use serde_json::json;
 
 use crate::interrupt::{Interrupted, interrupted};
@@ -123,6 +123,12 @@ async fn fetch(client: &mut ClusterClient, output: &mut OutputFile) -> anyhow::R
         bar.set_position(done);
     };
     let head = client.backup(output, show, |_, _| {}).await.map_err(|failure| match failure {
+        // Nodes that have lost their logs may only say that no leader or no majority answers.
+        BackupFailure::Call(CallFailure::Unavailable(why)) => CallFailure::Unavailable(format!(
+            "{why}. If `mini-raft status` reports a deleted file, stop no node: save the keys as docs/operations.md \
+             says under \"Deleted files\""
+        ))
+        .into(),
         // The exit status depends on this type.
         BackupFailure::Call(failure) => anyhow::Error::from(failure),
         BackupFailure::Write(error) => error.into(),

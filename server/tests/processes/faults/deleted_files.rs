@@ -7,7 +7,7 @@ use std::path::Path;
 use mini_raft_node::storage::holder_of;
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::fixture::{STEADY, TestCluster, problem, put_once, until};
+use crate::fixture::{STEADY, TestCluster, code, problem, put_once, stderr, until};
 
 fn clean_up(test: &TestCluster, id: &str, job: fn(&Path) -> io::Result<()>) {
     for file in fs::read_dir(test.data(id).join("log")).expect("a log") {
@@ -65,6 +65,20 @@ fn a_cluster_without_its_logs_acknowledges_nothing_and_serves_a_backup() {
         until_noticed(&test, &id);
     }
     assert_serves_only_reads(&test, &leader);
+}
+
+#[test]
+fn a_backup_that_fails_for_lack_of_a_leader_names_the_other_way_to_save_the_keys() {
+    let test = TestCluster::start(3, &[]);
+    test.put("city", "Oslo");
+    let leader = test.leader().id;
+    for id in test.others(&leader) {
+        clean_up(&test, &id, |path| fs::remove_file(path));
+        until_noticed(&test, &id);
+    }
+    test.kill(&leader);
+    let failed = test.run(&["backup", "kv.backup", "--timeout", "1"]);
+    assert!(code(&failed) == 3 && stderr(&failed).contains("\"Deleted files\""), "{failed:?}");
 }
 
 /// The follower with a log would depose the leader, and get no vote.
