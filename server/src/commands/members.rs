@@ -19,7 +19,7 @@ use crate::{OutputFormat, exit, runtime};
 /// One command makes all its changes together, by joint consensus, so the old and the new members can never decide
 /// differently. A new node adds itself: see --join in `mini-raft node --help`. Use --add also for a voter that has lost
 /// its disk: it first receives the log, and then votes again. Its former disk is refused from then on, so check first
-/// that the disk is not just unmounted.
+/// that the disk is not just unmounted. A learner that has lost its disk needs --add, and then --learner.
 #[derive(Debug, clap::Args)]
 #[command(after_help = format!("\
 Examples:

@@ -14,6 +14,7 @@ use mini_raft_harness::cluster::{
     ClusterShape, LocalCluster, Started, Stopped, TOKEN_FLAG, ca_file, token_flag, validate_flags,
 };
 use mini_raft_node::client::NodeUrl;
+use mini_raft_node::client::view::Membership;
 use mini_raft_node::platform::os;
 use mini_raft_node::settings::secret_file;
 use mini_raft_node::storage::{Inspection, ProblemKind};
@@ -255,9 +256,11 @@ fn warn_of_nodes(started: &Started, dir: &Path) -> anyhow::Result<()> {
     for status in started.view.answers().filter(|status| started.view.has_lost_its_disk(status)) {
         let id = escape(&status.id);
         let admit = format!("mini-raft members --add {id}{}", dir_argument(dir));
+        let is_learner = started.view.membership(&status.id) == Some(Membership::Learner);
+        let then = if is_learner { ", and then the same with --learner makes it a learner" } else { "" };
         pipe::to_stderr(&format!(
             "note: {id} has lost its disk and does not vote. First check that the disk is mounted. If the data is lost, \
-             `{admit}` lets it vote again\n"
+             `{admit}` lets it vote again{then}\n"
         ))?;
     }
     for status in started.view.answers().filter(|status| started.view.is_cut_off(status)) {

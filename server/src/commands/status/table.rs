@@ -208,15 +208,22 @@ fn commands(view: &ClusterView, target: &ClusterTarget) -> Vec<(String, String)>
     }
     // Without a leader, no node can be admitted.
     if view.has_ready_leader() {
-        let lost: Vec<&str> = view
+        let mut lost: Vec<&str> = view
             .answers()
             .filter(|status| view.has_lost_its_disk(status))
             .map(|status| status.id.as_str())
             .collect();
+        let members = |flag, ids: &[&str]| {
+            format!("mini-raft members {flag} {}{}", escape(&ids.join(",")), target.argument())
+        };
         if !lost.is_empty() {
-            let command = format!("mini-raft members --add {}{}", escape(&lost.join(",")), target.argument());
             let whom = if lost.len() == 1 { "it" } else { "them" };
-            commands.push((command, format!("to let {whom} vote again")));
+            commands.push((members("--add", &lost), format!("to let {whom} vote again")));
+        }
+        // A learner too becomes ready only when it is admitted as a voter.
+        lost.retain(|id| view.membership(id) == Some(Membership::Learner));
+        if !lost.is_empty() {
+            commands.push((members("--learner", &lost), "afterwards, to undo the promotion".to_owned()));
         }
     }
     commands
@@ -321,6 +328,15 @@ mod tests {
         assert!(!nobody_leads.contains("members --add") && nobody_leads.contains(start), "{nobody_leads}");
         let with_chaos = text(vec![node(0, r#","chaos":true"#), node(1, ""), silent(2)], 80);
         assert!(with_chaos.contains(&format!("{start} -- --enable-chaos")), "{with_chaos}");
+    }
+
+    #[test]
+    fn a_learner_that_has_lost_its_disk_is_added_and_made_a_learner_again() {
+        let lost = r#","forgetful":true"#;
+        let text =
+            text(vec![node(0, r#","learners":["node-3"]"#), node(1, ""), node(2, lost), node(3, lost)], 200);
+        let (_, after) = text.split_once("members --add node-2,node-3 ").expect(&text);
+        assert!(after.contains("members --learner node-3 "), "{text}");
     }
 
     #[test]

@@ -64,7 +64,8 @@ fn describe_wait(membership: &Membership, status: &ActorStatus) -> String {
         ),
         ActorStatus { forgetful: true, .. } if !membership.is_joining() => format!(
             "it has started without its data. Check --data, and that its disk is mounted. If the data is lost, run \
-             `mini-raft members --add {id}`"
+             `mini-raft members --add {id}`{}",
+            if status.learners.contains(&id) { ", and then use --learner" } else { "" }
         ),
         _ => format!(
             "it catches up with the leader, and has applied the log up to entry {}",
