@@ -119,7 +119,7 @@ async function walk(names, answers = {}) {
     if (!beginsInSight(one(".lesson-say"))) found.faults.push(`${location.hash}: the card begins out of sight`);
     await check();
     if (named("Finish the course")) return found;
-    if (one("form")) {
+    if (one(".lesson-question")) {
       found.asked = one(".lesson-say").textContent;
       const right = answers[question()];
       for (const [position, input] of all("input").entries()) {

@@ -69,7 +69,7 @@ pub(crate) fn changed_name(original: &Scenario, new: &Setup) -> String {
         name.split(' ').any(|word| words.iter().any(|known| word.eq_ignore_ascii_case(known)))
     };
     let has_more = old.without.iter().any(|rule| !new.without.contains(rule))
-        || new.config.pre_vote > old.config.pre_vote;
+        || (new.config.pre_vote && !old.config.pre_vote);
     let has_old_count = old.nodes != new.nodes && says(&COUNTS);
     match without_count(name) {
         Some(shorter) if has_old_count => shorter + CHANGED,

@@ -32,15 +32,14 @@ pub fn LogsColumn() -> impl IntoView {
     let shared = use_shared();
     let has_illustration = move || !shared.scene.read().illustration_sentences.is_empty();
     let has_large_lease = move || shared.scene.read().lease.as_ref().is_some_and(|lease| lease.is_large);
-    let is_about_time = move || {
-        let shows = shared.faq_entry.get().and_then(|entry| entry.run.as_ref()?.shows);
-        matches!(shows, Some(Illustration::Distance | Illustration::Lease))
+    let is_about_distance = move || {
+        shared.faq_entry.get().and_then(|entry| entry.run.as_ref()?.shows) == Some(Illustration::Distance)
     };
     // If the whole page is English, the logs keep their elements when the view changes.
     let is_translated = i18n::is_translated();
     let has_english_logs = move || is_translated && shared.has(Feature::EnglishLogs);
     view! {
-        <section class="logs-column" class:has-reason=has_illustration class:has-large-lease=has_large_lease class:is-about-time=is_about_time aria-label=t!("Logs and data")>
+        <section class="logs-column" class:has-reason=has_illustration class:has-large-lease=has_large_lease class:is-about-distance=is_about_distance aria-label=t!("Logs and data")>
             <div class="guide">
                 <Show when=move || shared.has(Feature::Introduction)><Headline/></Show>
                 {move || shared.faq_entry.get().map(|entry| view! { <Answer entry/> })}
