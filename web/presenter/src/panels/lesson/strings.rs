@@ -36,6 +36,8 @@ pub(super) fn shown_moves(commands: &[&Command], timeout: Option<(Micros, Micros
         Command::Request { client, op, to: Target::Leader, .. } if is_you(client) => {
             text::statement::bare_news(&News::Requested { op: op.clone() })
         }
+        // The usual sentence sounds as if it had happened by itself.
+        Command::Timeout { node } => tr!("You choose “Time out” for {node}.", node = text::target(*node)),
         other => full_stop(&text::capital(text::command(other))),
     };
     match (commands, timeout) {
